@@ -176,7 +176,7 @@ def test_template_sees_its_own_variables(bench: Bench, tmp_path: Path, there: Pa
         pytest.param("output_encoding: latin-1", "é", b"\xe9", id="output_encoding"),
     ],
 )
-def test_template_options(
+def test_options_of_template_shape_the_written_file(
     bench: Bench, tmp_path: Path, there: Path, options: str, source: str, expected: bytes
 ) -> None:
     (tmp_path / "t.j2").write_text(source)
@@ -282,7 +282,7 @@ def test_a_script_is_part_of_a_shell_line(bench: Bench, tmp_path: Path) -> None:
     assert bench.run(f"script: s.sh < {tmp_path}/answers").result["stdout_lines"] == ["ran", "yes"]
 
 
-def test_script_options(bench: Bench, tmp_path: Path) -> None:
+def test_script_obeys_executable_chdir_and_creates(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "s").write_text("pwd")
     assert bench.run(f"script: {{cmd: s, executable: sh, chdir: {tmp_path}}}").result["stdout_lines"] == [str(tmp_path)]
     assert bench.run(f"script: {{cmd: s, creates: {tmp_path}}}").skipped

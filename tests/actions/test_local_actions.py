@@ -85,7 +85,7 @@ ROWS = [
 
 
 @pytest.mark.parametrize(("text", "expected"), ROWS, ids=[text.replace("\n", " ") for text, _ in ROWS])
-def test_result(bench: Bench, text: str, expected: dict[str, Any]) -> None:
+def test_an_action_gives_the_result_of_core(bench: Bench, text: str, expected: dict[str, Any]) -> None:
     assert result_of(bench, text) == expected
 
 

@@ -36,7 +36,7 @@ def words(*args: str) -> list[str]:
         (["-vC"], ["-vC"]),
     ],
 )
-def test_abbreviations(given: list[str], meant: list[str]) -> None:
+def test_an_abbreviation_expands_to_its_option(given: list[str], meant: list[str]) -> None:
     assert words(*given) == meant
 
 

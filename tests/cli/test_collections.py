@@ -278,3 +278,32 @@ def test_a_collection_for_another_version_is_reported_once(project: CommandLine,
     assert done.code == code
     told = (done.out + done.err).count("Collection future.newer does not support Ansible version")
     assert told == (0 if mismatch == "ignore" else 1)
+
+
+def collection(name, files):
+    return {f"collections/ansible_collections/{name.replace('.', '/')}/{path}": text for path, text in files.items()}
+
+
+def test_moved_and_renamed_plugins_keep_their_old_names(pyplay) -> None:
+    def module(name):
+        return {f"plugins/modules/{name}.sh": f'#!/bin/sh\n# WANT_JSON\necho \'{{"ran": "{name}"}}\'\n'}
+
+    routing = "plugin_routing: {modules: {aws_thing: {redirect: community.aws.thing}}}"
+    mac = "class FilterModule:\n    def filters(self):\n        return {'random_mac': str.upper}\n"
+    pyplay.write(
+        collection("community.general", module("ini_file") | {"plugins/filter/random_mac.py": mac})
+        | collection("community.crypto", module("x509_certificate"))
+        | collection("openstack.cloud", module("server") | module("identity_user"))
+        | collection("community.aws", module("thing") | {"meta/runtime.yml": routing})
+    )
+    names = {
+        "ansible.builtin.ini_file": "ini_file",
+        "ansible.legacy.ini_file": "ini_file",
+        "openssl_certificate": "x509_certificate",
+        "os_server": "server",
+        "ansible.builtin.os_user": "identity_user",
+        "aws_thing": "thing",
+    }
+    tasks = "".join(f"- {{{old}: , register: it, failed_when: it.ran != '{new}'}}\n" for old, new in names.items())
+    done = pyplay.play(tasks + "- assert: {that: \"'a' | ansible.builtin.random_mac == 'A'\"}")
+    assert (done.code, "ok=7" in done.out) == (0, True), done.out + done.err

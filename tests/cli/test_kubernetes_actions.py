@@ -67,7 +67,7 @@ def test_templates_are_rendered_here(tree: CommandLine, template: str, text: str
         pytest.param("{template: {path: one.j2, trim: true}}", "has no option trim", id="unknown option"),
     ],
 )
-def test_invalid_templates(tree: CommandLine, options: str, message: str) -> None:
+def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, message: str) -> None:
     found = result_of(tree, f"kubernetes.core.k8s: {options}")
     assert found["failed"] is True
     assert message in found["msg"]

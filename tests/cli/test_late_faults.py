@@ -36,7 +36,9 @@ RESCUED = """
         ),
     ],
 )
-def test_late_errors(tmp_path: Path, play: str, other: str, code: int, said: str) -> None:
+def test_a_late_error_has_its_message_and_exit_code(
+    tmp_path: Path, play: str, other: str, code: int, said: str
+) -> None:
     (tmp_path / "site.yml").write_text(play)
     (tmp_path / "other.yml").write_text(other)
     command = [sys.executable, "-m", "pyplay", "-i", "localhost,", "-c", "local", "site.yml"]

@@ -90,3 +90,9 @@ def test_answers_to_step_may_come_from_a_pipe(pyplay: CommandLine, answers: str,
     done = pyplay.play(tasks, "--step", stdin=answers)
     assert done.code == code, done.err
     assert [name for name in ("one", "two", "three") if f"ran-{name}" in done.out] == ran.split()
+
+
+def test_a_listing_under_the_name_of_ansible_has_no_addresses(pyplay) -> None:
+    pyplay.write({"site.yml": "- {hosts: localhost, tasks: [ping: ]}\n"})
+    assert pyplay.called("ansible-playbook", "site.yml", "--list-tasks", "-v").out.endswith("      ping\tTAGS: []\n")
+    assert "ADDRESS" in pyplay("site.yml", "--list-tasks", "-v").out

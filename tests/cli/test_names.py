@@ -41,7 +41,7 @@ def test_the_command_that_each_name_runs(path: str, expected: tuple[str, str | N
 
 
 @pytest.mark.parametrize("name", REFUSED_NAMES)
-def test_unsupported_names(name: str) -> None:
+def test_a_program_that_is_not_provided_says_so(name: str) -> None:
     said = unsupported_program_error(f"/usr/bin/{name}")
     assert said is not None
     assert said.startswith(f"[ERROR]: pyplay does not provide {name}: ")

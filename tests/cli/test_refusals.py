@@ -24,7 +24,7 @@ PLAY = "- hosts: localhost\n  gather_facts: false\n  tasks:\n    - debug:\n"
         pytest.param(["debugger.yml"], 2, "'debugger' takes always", id="debugger"),
     ],
 )
-def test_refused(pyplay: CommandLine, words: list[str], code: int, said: str) -> None:
+def test_a_refusal_has_its_message_and_exit_code(pyplay: CommandLine, words: list[str], code: int, said: str) -> None:
     named = PLAY.replace("- hosts", "- name: '{{ nope }}'\n  hosts")
     pyplay.write({"site.yml": PLAY, "name.yml": named, "debugger.yml": PLAY + "      debugger: x\n"})
     done = pyplay(*words)

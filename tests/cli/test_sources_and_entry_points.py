@@ -23,3 +23,19 @@ def test_an_entry_point_with_its_extension_is_checked(pyplay: CommandLine) -> No
     })  # fmt: skip
     done = pyplay("site.yml")
     assert (done.code, "size" in done.out) == (2, True)
+
+
+def test_constructed_sees_groups_sources_and_cached_facts(pyplay) -> None:
+    pyplay.write({
+        "ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\ninventory = inv\n",
+        "inv/a.ini": "[web]\nw1 ansible_connection=local\n[live:children]\nweb\n",
+        "inv/b.yml": """
+            plugin: constructed
+            compose: {where: "[inventory_dir | basename, inventory_file | basename] | join('/')"}
+            keyed_groups: [{key: group_names, prefix: in}, {key: rack, prefix: rack}, {key: where, prefix: from}]
+        """,
+        "site.yml": "- {hosts: w1, gather_facts: false, tasks: [set_fact: {rack: north, cacheable: true}]}\n",
+    })  # fmt: skip
+    assert pyplay("site.yml").code == 0
+    groups = json.loads(pyplay("inventory", "--list").out)
+    assert groups.keys() - {"_meta", "all"} == {"web", "live", "in_web", "in_live", "rack_north", "from_inv_a_ini"}

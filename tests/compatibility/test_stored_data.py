@@ -100,7 +100,22 @@ def test_cached_facts_are_read(data) -> None:
 
 def test_a_stopped_run_is_resumed(stopped) -> None:
     finished = stopped.read("host/trace-one")
-    assert finished.split() == ["first", "x", "a", "b", "c", "y", "a", "b", "c", "first", "open-sesame", "2026-01-02", "green", "reloaded"]
+    assert finished.split() == [
+        "first",
+        "x",
+        "a",
+        "b",
+        "c",
+        "y",
+        "a",
+        "b",
+        "c",
+        "first",
+        "open-sesame",
+        "2026-01-02",
+        "green",
+        "reloaded",
+    ]
     assert stopped.read("host/trace-two").split() == ["first", "x", "a", "b", "c", "y", "a", "c"]
     stopped.run("stopped", "resume", "--yes")
     assert stopped.read("host/trace-one") == finished

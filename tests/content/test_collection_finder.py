@@ -118,7 +118,7 @@ def test_a_broken_runtime_file_is_named(tmp_path: Path) -> None:
     assert origin.path.endswith("meta/runtime.yml")
 
 
-def test_names() -> None:
+def test_a_full_name_splits_into_collection_and_rest() -> None:
     assert split_name("a.b.c.d") == ("a.b", "c.d")
     assert split_name("site.yml") is None
     assert split_name("a.b") is None

@@ -108,7 +108,7 @@ def configure(project, hub, login):
 
 
 @pytest.mark.parametrize("login", LOGINS)
-def test_a_login(project, hub, login):
+def test_each_kind_of_login_installs_from_a_private_server(project, hub, login):
     configure(project, hub, login)
     project("acme.app")
     assert (project.version("acme.app"), len(hub.issued)) == ("1.0.0", "auth_url" in LOGINS[login])

@@ -52,7 +52,7 @@ def test_a_name_needs_upgrade_and_must_be_known(project):
         project("-r", "requirements.yml", "acme.web")
 
 
-def test_outdated(project):
+def test_outdated_lists_the_newer_versions(project):
     lock, lines = project.lock, project("outdated", "-r", "requirements.yml").splitlines()
     assert lines[-5:-1] == [
         "collection acme.base 1.0.0 -> 2.0.0",

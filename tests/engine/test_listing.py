@@ -10,7 +10,7 @@ from pyplay.engine.listing import as_text, list_plays
 from pyplay.playbook.model import Block, Play, TaskKind
 
 
-def test_one_play(stage: Any) -> None:
+def test_a_play_is_listed_with_hosts_tasks_and_tags(stage: Any) -> None:
     b = stage.build
     for name in ("a", "b"):
         stage.inventory.add_host(name)

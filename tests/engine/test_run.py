@@ -68,7 +68,7 @@ def lost(**bad: str) -> Any:
         (lambda h, t: "ignored", 0),
     ],
 )
-def test_exit_codes(playbook: Any, script: Any, code: int) -> None:
+def test_the_exit_code_follows_the_results(playbook: Any, script: Any, code: int) -> None:
     assert playbook({"tasks": ["x", "y"]}, script=script) == code
 
 
@@ -146,7 +146,7 @@ class TestSerial:
 @pytest.mark.parametrize(
     ("order", "hosts"), [("inventory", "abc"), ("reverse_sorted", "cba"), ("reverse_inventory", "cba")]
 )
-def test_order(stage: Any, playbook: Any, order: str, hosts: str) -> None:
+def test_hosts_run_in_the_order_of_the_play(stage: Any, playbook: Any, order: str, hosts: str) -> None:
     playbook({"tasks": ["x"], "order": order})
     assert stage.trace == [f"x:{hosts}"]
 

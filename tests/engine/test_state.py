@@ -55,7 +55,7 @@ def at(block: Block, phase: Phase, index: int = 1, *, failed: bool = False) -> H
         pytest.param(at(PLAIN, Phase.TASKS), HostState(failed=True), id="nothing guards"),
     ],
 )
-def test_fail(before: HostState, after: HostState) -> None:
+def test_a_failure_leads_to_the_next_section(before: HostState, after: HostState) -> None:
     assert states.fail(before) == after
 
 
@@ -72,7 +72,7 @@ def test_fail(before: HostState, after: HostState) -> None:
         pytest.param(HostState(), None, HostState(), id="complete stays complete"),
     ],
 )
-def test_step(before: HostState, task: Task | None, after: HostState) -> None:
+def test_a_step_gives_the_next_task_and_state(before: HostState, task: Task | None, after: HostState) -> None:
     assert states.step(before) == (after, task)
 
 

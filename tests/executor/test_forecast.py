@@ -50,7 +50,7 @@ def make_inputs(**changes: Any) -> Any:
         ({"all_vars": {"ansible_connection": "{{ 'local' }}"}}, True),
     ],
 )
-def test_forecast(changes: dict[str, Any], expected: bool) -> None:  # noqa: FBT001  # a table
+def test_the_forecast_says_whether_a_run_connects(changes: dict[str, Any], expected: bool) -> None:  # noqa: FBT001  # a table
     assert will_connect(make_inputs(**changes)) is expected
 
 

@@ -94,7 +94,7 @@ def test_files_that_a_fact_selects(places):
     assert places("package", "site.yml", "-e", "ansible_os_family=RedHat")[-1]["value"] == "rpm"
 
 
-def test_merged_mappings(pyplay):
+def test_merged_mappings_are_shown_merged(pyplay):
     pyplay.write({"group_vars/all.yml": "m: {a: 1}", "host_vars/h.yml": "m: {b: 2}"})
     done = pyplay("explain", "-i", "h,", "h", "m", ANSIBLE_HASH_BEHAVIOUR="merge")
     assert done.out.startswith('m on h = {"a": 1, "b": 2}\n')

@@ -94,7 +94,7 @@ def loaded(root: Path, tasks: list[str], hosts: str = "h") -> GraphPlay:
 
 
 @pytest.mark.parametrize(("tasks", "expected"), ROWS.values(), ids=list(ROWS))
-def test_edges(tmp_path: Path, tasks: list[str], expected: str) -> None:
+def test_each_edge_has_its_reason_and_origin(tmp_path: Path, tasks: list[str], expected: str) -> None:
     analysis = loaded(tmp_path, tasks).analysis()
     graph = build(Draft(analysis.items, analysis.dependencies()))
     names = [node.task and node.task.name for node in graph.nodes]
@@ -149,7 +149,9 @@ def test_a_reference_in_the_variables_of_one_host_counts(tmp_path: Path) -> None
     ([SET, "debug: {msg: '{{ vars[x] }}'}, depends_on: []"], ["a b the variable r"]),
     (["include_tasks: more.yml", "command: cat /i, depends_on: []"], ["x y /i"]),
 ])  # fmt: skip
-def test_audit(tmp_path: Path, tasks: list[str], expected: list[str]) -> None:
+def test_the_audit_names_unordered_tasks_that_share_something(
+    tmp_path: Path, tasks: list[str], expected: list[str]
+) -> None:
     (tmp_path / "more.yml").write_text("[{name: x, file: path=/i}, {name: y, command: cat /i, depends_on: []}]")
     play = loaded(tmp_path, tasks)
     (picture,) = pictures(play.analyses, auditing=play.project.loader)

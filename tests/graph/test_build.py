@@ -48,7 +48,7 @@ def parts(graph: Graph) -> set[str]:
 
 
 @pytest.mark.parametrize(("number", "name"), list(enumerate(ADDED)))
-def test_step(draft: Draft, number: int, name: str) -> None:
+def test_each_step_adds_its_part_of_the_graph(draft: Draft, number: int, name: str) -> None:
     for step in STEPS[:number]:
         step(draft)
     before = parts(draft.graph)

@@ -43,7 +43,7 @@ def _four_runs(state) -> None:
         ("--until 2001-01-31T22:00", ""),
     ],
 )
-def test_list(runs, words, expected) -> None:
+def test_list_filters_the_runs(runs, words, expected) -> None:
     assert [run["id"].removeprefix("r-") for run in runs("list", *words.split(), "--json")] == expected.split()
 
 
@@ -66,7 +66,7 @@ def test_names_of_runs(runs, name, expected) -> None:
         ("report -o /dev/null/report.html", 1, "cannot write /dev/null/report.html"),
     ],
 )
-def test_bad_input(runs, words, code, message) -> None:
+def test_bad_input_is_an_error_with_a_message(runs, words, code, message) -> None:
     done = runs(*words.split())
     assert (done.code, done.out, message in done.err) == (code, "", True)
 
@@ -79,7 +79,7 @@ def test_show_has_failures_changes_and_usual_times(runs) -> None:
     assert "  9.00s  usually 2.00s  Write  [web1]\n" in text  # the run in check mode does not count
 
 
-def test_diff(runs) -> None:
+def test_diff_shows_what_differs_between_two_runs(runs) -> None:
     assert runs("diff", "one", "four").out.partition("\n\n")[2].splitlines() == [
         "Run",
         "  outcome      ok -> failed",
@@ -103,7 +103,7 @@ def test_diff(runs) -> None:
     ("path", "expected"),
     [("/etc", "four one"), ("/etc/app/", "one"), ("/etc/app/a.conf", "one"), ("*.conf", "one"), ("/var", "")],
 )
-def test_changes(runs, path, expected) -> None:
+def test_changes_are_found_by_host_path_and_time(runs, path, expected) -> None:
     changes = runs("changes", "--host", "web1", "--path", path, "--json")
     assert [change["run"].removeprefix("r-") for change in changes] == expected.split()
 

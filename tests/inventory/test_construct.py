@@ -58,7 +58,7 @@ def groups(load: Any, config: str, **options: Any) -> dict[str, list[str]]:
         ("{key: \"['']\", prefix: x, default_value: d}", {"x_d": ["w1", "w2", "d-1"]}),
     ],
 )
-def test_keyed_groups(load: Any, options: str, expected: dict[str, list[str]]) -> None:
+def test_keyed_groups_are_named_by_their_options(load: Any, options: str, expected: dict[str, list[str]]) -> None:
     assert groups(load, f"keyed_groups: [{options}]\n") == expected
 
 

@@ -25,7 +25,7 @@ def inventory(load: Any) -> Any:
     return load({"hosts": HOSTS, "group_vars/g": "file: 2\n"}, ["hosts"]).inventory
 
 
-def test_list(inventory: Any) -> None:
+def test_list_has_groups_and_hostvars(inventory: Any) -> None:
     assert json.loads(json_text(InventoryView(inventory).list_data())) == {
         "_meta": {
             "hostvars": {"h1": {"a": 1, "b": "x", "file": 2, "v": 1}, "h2": {"file": 2, "v": 1}},
@@ -67,7 +67,7 @@ def test_the_yaml_tree_shows_each_host_and_group_once(load: Any) -> None:
     assert yaml.safe_load(yaml_text(tree)) == tree
 
 
-def test_host(inventory: Any) -> None:
+def test_a_host_is_exported_with_its_variables(inventory: Any) -> None:
     view = InventoryView(inventory, extra_vars={"e": Trusted("!")})
     assert view.host_data("h2") == {"file": 2, "v": 1, "e": "!"}
     assert view.host_data("localhost")["ansible_connection"] == "local"
@@ -76,7 +76,7 @@ def test_host(inventory: Any) -> None:
     assert caught.value.diagnostics[0].help
 
 
-def test_graph(inventory: Any) -> None:
+def test_the_graph_is_drawn_as_a_tree(inventory: Any) -> None:
     view = InventoryView(inventory)
     assert view.graph_text().splitlines() == [
         "@all:",

@@ -68,7 +68,7 @@ def test_leaving_it_out_changes_the_outcome(keyword: str) -> None:
 
 
 @pytest.mark.parametrize("plays", RUNS, ids=label)
-def test_pyplay(plays: list[Variant], tmp_path: Path) -> None:
+def test_each_keyword_has_its_effect(plays: list[Variant], tmp_path: Path) -> None:
     shown = run([sys.executable, "-m", "pyplay"], tmp_path / "project", plays)
     assert dict(zip(ids(plays), shown, strict=True)) == {play.id: play.expected for play in plays}
 
@@ -76,7 +76,7 @@ def test_pyplay(plays: list[Variant], tmp_path: Path) -> None:
 @pytest.mark.parity
 @pytest.mark.skipif(not CORE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
 @pytest.mark.parametrize("plays", [plays for plays in RUNS if "core" not in plays[0].entry], ids=label)
-def test_ansible_core(plays: list[Variant], tmp_path: Path) -> None:
+def test_each_keyword_has_that_effect_in_ansible_core(plays: list[Variant], tmp_path: Path) -> None:
     shown = run([f"{CORE}/ansible-playbook"], tmp_path / "project", plays)
     assert dict(zip(ids(plays), shown, strict=True)) == {play.id: play.expected for play in plays}
 

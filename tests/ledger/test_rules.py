@@ -77,7 +77,7 @@ CLAIMS = {  # the reports of each run; then ownership, attributes, original and 
 
 @pytest.mark.parametrize("together", [True, False], ids=["one batch", "one by one"])
 @pytest.mark.parametrize("case", CLAIMS)
-def test_claims(ledger: SqlLedger, case: str, *, together: bool) -> None:
+def test_reports_decide_ownership_attributes_and_claims(ledger: SqlLedger, case: str, *, together: bool) -> None:
     runs, expected = CLAIMS[case]
     for number, reports in enumerate(runs):
         writer = Writer(ledger, f"run {number}")
@@ -99,7 +99,9 @@ def test_claims(ledger: SqlLedger, case: str, *, together: bool) -> None:
         pytest.param(A, A, False, None, id="not changed"),
     ],
 )
-def test_intents(ledger: SqlLedger, before: Any, found: Any, *, confirmed: bool, expected: str | None) -> None:
+def test_an_intent_stays_open_until_it_is_observed(
+    ledger: SqlLedger, before: Any, found: Any, *, confirmed: bool, expected: str | None
+) -> None:
     planned, transaction = report("a", before, B, kept={"content": "old"}), Transaction()
     intents.store(
         ledger, ledger.document(INTENT, "web1"), [intents.intent_of(ledger, planned, "run", transaction)], transaction
@@ -170,7 +172,7 @@ def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: SqlLedger)
         [{"from": "host:a", "to": "host:b"}, {"from": "host:b", "to": "host:a"}],
     ],
 )
-def test_bad_moves(written: Any) -> None:
+def test_contradictory_moves_are_refused(written: Any) -> None:
     with pytest.raises(PlaybookError):
         check_order(moves_of(written, None), None)
 

@@ -45,7 +45,7 @@ def end_sessions(url):
     )
 
 
-def test_behind_pgbouncer(database):
+def test_the_ledger_works_behind_pgbouncer(database):
     with pooler(database) as url, closing(ledger_at(url, "default")) as ledger:
         for number in range(12):
             put(ledger, str(number))

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 import pytest
 from private_system import in_private_system
+from web import plain_web
 
 from pyplay.remote.module_utils.module import call
 
@@ -73,3 +74,25 @@ def private_module(tmp_path: Path) -> RunModule:
 def load() -> Any:
     """Return a function that imports a module's file."""
     return load_module
+
+
+@pytest.fixture
+def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """A directory that is first on the PATH."""
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    return tmp_path
+
+
+@pytest.fixture(scope="module")
+def site() -> Iterator[str]:
+    with plain_web() as address:
+        yield address
+
+
+@pytest.fixture
+def link(tmp_path: Path) -> Path:
+    """A link to the file `real` beside it."""
+    (tmp_path / "real").write_text("old\n")
+    (tmp_path / "real").chmod(0o644)
+    (tmp_path / "link").symlink_to("real")
+    return tmp_path / "link"

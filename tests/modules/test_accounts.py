@@ -9,6 +9,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from standins import program
+
+from pyplay.remote.module_utils.module import call
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -38,10 +41,8 @@ def family(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str], P
     monkeypatch.setenv("PATH", str(tmp_path / "bin"))
 
     def choose(name: str) -> Path:
-        for program in FAMILIES[name].split():
-            path = tmp_path / "bin" / program
-            path.write_text(f'#!/bin/sh\nexec {sys.executable} {STAND_INS} {program} "$@"\n')
-            path.chmod(0o755)
+        for command in FAMILIES[name].split():
+            program(tmp_path / "bin", command, f'exec "{sys.executable}" -IS "{STAND_INS}" {command} "$@"')
         (tmp_path / "etc/passwd").write_text("root:x:0:0:root:/root:/bin/sh\n")
         (tmp_path / "etc/group").write_text("root:x:0:\nstaff:x:50:\nwheel:x:10:\n")
         (tmp_path / "etc" / ("master.passwd" if name == "freebsd" else "shadow")).write_text("")
@@ -281,3 +282,12 @@ def test_a_new_user_gets_no_limit_instead_of_the_default(module: RunModule, fami
     (top / "bin/chage").chmod(0o755)
     module("user", name="ann", local=True, password_expire_max=-1, **HOME)
     assert (top / "chage.log").read_text() == "-M -1 ann\n"
+
+
+def test_usermod_sets_the_inactive_days(load: Any, programs: Path) -> None:
+    program(programs, "useradd", "exit 1")
+    program(programs, "usermod", 'echo "$@"')
+    program(programs, "chage", "")
+    user, args = load("user"), {"name": "nobody", "create_home": False, "password_expire_account_disable": 3}
+    result = call(user.run, user.OPTIONS, args, "user")
+    assert (result["changed"], result["stdout"]) == (True, "-f 3 nobody\n")

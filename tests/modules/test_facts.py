@@ -54,7 +54,7 @@ def test_processors_of_other_machines(tmp_path: Path, text: str, expected: list[
     assert [facts["processor"], *counts] == expected
 
 
-def test_memory(tmp_path: Path) -> None:
+def test_memory_is_reported_in_megabytes(tmp_path: Path) -> None:
     text = "MemTotal: 2048000 kB\nMemFree: 1024000 kB\nBuffers: 102400 kB\nCached: 204800 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"
     facts = hardware.memory(tree(tmp_path, {"/proc/meminfo": text}))
     assert (facts["memtotal_mb"], facts["memfree_mb"]) == (2000, 1000)
@@ -106,7 +106,7 @@ def test_a_time_in_all_its_formats(
     }  # fmt: skip
 
 
-def test_virtual_machines(tmp_path: Path) -> None:
+def test_a_virtual_machine_is_recognized(tmp_path: Path) -> None:
     dmi = "/sys/devices/virtual/dmi/id/"
     facts = virtual.collect(
         tree(tmp_path, {dmi + "product_name": "VMware Virtual Platform", dmi + "sys_vendor": "VMware, Inc."})
@@ -114,7 +114,7 @@ def test_virtual_machines(tmp_path: Path) -> None:
     assert (facts["virtualization_type"], facts["virtualization_role"]) == ("VMware", "guest")
 
 
-def test_local_facts(tmp_path: Path) -> None:
+def test_local_facts_are_read_as_ini_or_json(tmp_path: Path) -> None:
     (tmp_path / "a.fact").write_text("[s]\nk = v\np = 100%\nq = %(k)s\n")
     (tmp_path / "b.fact").write_text('{"x": [1]}')
     program = tmp_path / "c.fact"
@@ -151,7 +151,7 @@ def test_local_facts(tmp_path: Path) -> None:
         (["!all", "!unknown", "network"], {"network", "env"}, {"hardware"}),
     ],
 )
-def test_subsets(subset: list[str], some: set[str], none: set[str]) -> None:
+def test_a_subset_chooses_the_collectors(subset: list[str], some: set[str], none: set[str]) -> None:
     names = set(collect.select_collectors(subset))
     assert some <= names
     assert not names & none

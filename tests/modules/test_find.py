@@ -55,7 +55,9 @@ def names(result: dict[str, Any]) -> list[str]:
         pytest.param({"follow": True, "recurse": True}, ["1", "2", "3", "3", "4", "4"], 15, id="links are entered"),
     ],
 )
-def test_find(module: RunModule, tree: Path, options: dict[str, Any], found: list[str], examined: int) -> None:
+def test_the_options_choose_the_files_found_and_examined(
+    module: RunModule, tree: Path, options: dict[str, Any], found: list[str], examined: int
+) -> None:
     result = module("find", paths=tree, **options)
     assert (names(result), result["examined"]) == (found, examined)
 

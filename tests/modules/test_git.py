@@ -1,7 +1,9 @@
 """The git module against the real git: every kind of revision, shallow clones, a new URL and local commits."""
 
+import os
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -166,3 +168,30 @@ def test_result_keys_of_uncommon_options(site):
     assert "'up' does not appear to be a git repository" in site.git("main", remote="up", check=True)["stderr"]
     assert site.git(update=False, archive=site.path / "a.tar", check=True)["changed"]
     assert not (site.path / "a.tar").exists()
+
+
+def git(*arguments: object) -> str:
+    command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.org", *map(str, arguments)]
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
+
+
+def test_options_for_an_existing_clone(module, tmp_path: Path) -> None:
+    origin, dest, apart = tmp_path / "origin", tmp_path / "t", tmp_path / "apart"
+    git("init", "-b", "main", origin)
+    for text in "ab":
+        git("-C", origin, "commit", "--allow-empty", "-m", text)
+    args = {"repo": origin, "dest": dest, "version": "main"}
+    module("git", **args)
+    assert "no such remote" in module("git", remote="up", **args)["msg"]
+    assert git("-C", dest, "remote") == "origin"
+    predicted = module("git", archive=tmp_path / "a.zip", check=True, **args)
+    assert (predicted["changed"], "would write the archive" in predicted["warnings"][0]) == (False, True)
+    assert "already exists" in module("git", separate_git_dir=origin, **args)["msg"]
+    if os.geteuid() == 0:
+        dest.chmod(0o777)
+        assert "another user can redirect" in module("git", separate_git_dir=apart, **args)["msg"]
+        dest.chmod(0o755)
+    assert module("git", separate_git_dir=apart, **args)["git_dir_before"] == str(dest / ".git")
+    assert not module("git", separate_git_dir=apart, depth=1, **args)["changed"]
+    assert git("-C", dest, "rev-parse", "--git-dir") == str(apart)
+    assert git("-C", dest, "rev-list", "--count", "HEAD") == "1"

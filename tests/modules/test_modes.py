@@ -39,11 +39,11 @@ def test_symbolic_modes_of_directories(tmp_path: Path, text: str) -> None:
 @pytest.mark.parametrize(
     ("value", "mode"), [("0644", 0o644), ("644", 0o644), ("01777", 0o1777), (0o755, 0o755), ("0o600", 0o600)]
 )
-def test_octal_modes(value: str | int, mode: int) -> None:
+def test_an_octal_mode_is_taken_as_it_is(value: str | int, mode: int) -> None:
     assert parse_mode(value, 0, directory=False) == mode
 
 
 @pytest.mark.parametrize("value", ["bad", "u=q", "", "0888", 0o10000, -1, None, "u=rw,", True])
-def test_invalid_modes(value: object) -> None:
+def test_an_invalid_mode_is_refused(value: object) -> None:
     with pytest.raises(ModeError):
         parse_mode(value, 0o644, directory=False)

@@ -142,17 +142,17 @@ def test_an_alias_beside_its_option_is_warned_about() -> None:
 
 
 @pytest.mark.parametrize("value", [True, "yes", "on", "1", "true", "t", "y", 1, 1.0, "TRUE", " Yes "])
-def test_true(value: object) -> None:
+def test_words_for_true_are_converted(value: object) -> None:
     assert to_bool(value) is True
 
 
 @pytest.mark.parametrize("value", [False, "no", "off", "0", "false", "f", "n", 0, 0.0])
-def test_false(value: object) -> None:
+def test_words_for_false_are_converted(value: object) -> None:
     assert to_bool(value) is False
 
 
 @pytest.mark.parametrize("value", ["", "maybe", 2, None, [], {}])
-def test_neither(value: object) -> None:
+def test_other_words_are_no_booleans(value: object) -> None:
     with pytest.raises(ConversionError):
         to_bool(value)
 
@@ -170,7 +170,7 @@ def test_neither(value: object) -> None:
         (7, 7),
     ],
 )
-def test_bytes(text: object, expected: int) -> None:
+def test_sizes_are_converted_to_bytes(text: object, expected: int) -> None:
     assert to_bytes_count(text) == expected
 
 
@@ -192,11 +192,11 @@ def test_bits_are_not_bytes() -> None:
         ({"a": 1}, {"a": 1}),
     ],
 )
-def test_mappings(text: object, expected: dict[str, object]) -> None:
+def test_text_is_converted_to_a_mapping(text: object, expected: dict[str, object]) -> None:
     assert to_dict(text) == expected
 
 
-def test_lists() -> None:
+def test_scalars_are_converted_to_lists() -> None:
     assert to_list("a,b") == ["a", "b"]
     assert to_list(3) == ["3"]
     assert to_list(("a",)) == ["a"]

@@ -3,8 +3,11 @@
 import subprocess
 import sys
 import zipfile
+from pathlib import Path
+from typing import Any
 
 import pytest
+from standins import program
 
 EXTRA = "Provides-Extra: db\nRequires-Dist: driver; extra == 'db'\n"
 OLD_PIP = """#!/bin/sh
@@ -72,3 +75,23 @@ def test_an_old_pip_gets_no_option_that_it_lacks(module, tmp_path):
     assert not module("pip", name="tool", check=True, **options)["changed"]
     empty = module("pip", name=[], **options)
     assert (empty["changed"], len(empty["warnings"])) == (False, 1)
+
+
+@pytest.mark.parametrize(("args", "changed"), [({"name": "a"}, True), ({"requirements": "r.txt"}, False)])
+def test_reinstalled_requirements_change_only_with_a_version(
+    module, tmp_path: Path, args: dict[str, str], *, changed: bool
+) -> None:
+    pip = program(tmp_path, "pip", "case $1 in list) echo a==1;; *) echo Successfully installed a-1;; esac")
+    assert module("pip", state="forcereinstall", executable=pip, **args)["changed"] is changed
+
+
+def test_pip_refuses_editable_requirements_and_joins_ranges(module, load: Any) -> None:
+    assert "mutually exclusive" in module("pip", requirements="r.txt", editable=False, check=True)["msg"]
+    assert load("pip").split_names(["a[x]>1", "<3", "b"]) == ["a[x]<3,>1", "b"]
+
+
+def test_forcereinstall_in_check_mode(module, tmp_path: Path) -> None:
+    pip = tmp_path / "pip"
+    pip.symlink_to("/bin/true")  # lists no packages
+    result = module("pip", name="a", state="forcereinstall", executable=pip, check=True)
+    assert (result["changed"], result["warnings"]) == (False, ["a real run would install the packages"])

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import os
+import pwd
 import shutil
 import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol
 
 import pytest
+from standins import program
 
 from pyplay.remote.module_utils.module import call
 
@@ -21,11 +23,6 @@ ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root may do this")
 def needs(*programs: str) -> pytest.MarkDecorator:
     missing = [name for name in programs if shutil.which(name) is None]
     return pytest.mark.skipif(bool(missing), reason=f"not installed: {missing}")
-
-
-def program(folder: Path, name: str, text: str) -> None:
-    (folder / name).write_text("#!/bin/sh\n" + text)
-    (folder / name).chmod(0o755)
 
 
 @pytest.fixture
@@ -196,7 +193,7 @@ def may_mount() -> bool:
 
 
 @pytest.mark.skipif(not may_mount(), reason="mounting is not allowed here")
-def test_mounting(module: RunModule, tmp_path: Path) -> None:
+def test_mount_predicts_mounts_and_unmounts(module: RunModule, tmp_path: Path) -> None:
     there = tmp_path / "mnt"
     fstab = tmp_path / "fstab"
     given = {"path": there, "src": "tmpfs", "fstype": "tmpfs", "fstab": fstab, "opts": "size=1m"}
@@ -420,3 +417,68 @@ def test_a_loop_mount_is_compared_by_its_file(module: RunModule, tmp_path: Path)
         assert not module("mount", src=tmp_path / "one", **given).get("failed")
     finally:
         subprocess.run(["umount", tmp_path / "mnt"], check=False, capture_output=True)
+
+
+@pytest.mark.skipif(not shutil.which("setfacl"), reason="needs setfacl")
+def test_an_empty_line_separates_acls(module: RunModule, tmp_path: Path) -> None:
+    (tmp_path / "f").touch()
+    acl = module("acl", path=tmp_path, state="absent", etype="user", entity="1", recursive=True, check=True)["acl"]
+    assert [line.partition(":")[0] for line in acl] == ["user", "group", "other", "", "user", "group", "other"]
+
+
+def test_sysctl_set_fails_before_it_writes(module: RunModule, tmp_path: Path) -> None:
+    result = module("sysctl", name="no.such", value="1", sysctl_set=True, reload=False, sysctl_file=tmp_path / "t")
+    assert (result["failed"], (tmp_path / "t").exists()) == (True, False)
+
+
+def test_a_query_of_acls_takes_no_mask_option(module: RunModule, tmp_path: Path) -> None:
+    assert "recalculate_mask cannot be used" in module("acl", path=tmp_path, recalculate_mask="mask")["msg"]
+
+
+ME = pwd.getpwuid(os.getuid()).pw_name
+
+
+KEYS = '# note\nno-pty,from="a,b" ssh-rsa AAAAone first\nssh-rsa   AAAAtwo\n'
+
+
+@pytest.mark.parametrize(
+    ("args", "after"),
+    [
+        ({"key": 'from="a,b",no-pty ssh-rsa AAAAone first'}, KEYS),
+        ({"key": "ssh-rsa AAAAone first"}, "# note\nssh-rsa AAAAtwo \nssh-rsa AAAAone first\n"),
+        ({"key": "ssh-rsa AAAAtwo named"}, KEYS.replace("  AAAAtwo", "AAAAtwo named")),
+        ({"key": "ssh-rsa AAAAtwo", "exclusive": True}, "ssh-rsa AAAAtwo \n"),
+        ({"key": "ssh-rsa AAAAone", "state": "absent"}, "# note\nssh-rsa AAAAtwo \n"),
+    ],
+)
+def test_a_key_is_replaced_if_its_options_or_comment_differ(
+    module: RunModule, tmp_path: Path, args: dict[str, Any], after: str
+) -> None:
+    (tmp_path / "t").write_text(KEYS)
+    assert not module("authorized_key", user=ME, path=tmp_path / "t", **args).get("failed")
+    assert (tmp_path / "t").read_text() == after
+
+
+def test_authorized_key_creates_a_directory_that_it_does_not_manage(module: RunModule, tmp_path: Path) -> None:
+    module("authorized_key", user=ME, path=tmp_path / "n/t", key="ssh-rsa AAAAone a", manage_dir=False)
+    assert ((tmp_path / "n/t").read_text(), (tmp_path / "n").stat().st_mode & 0o777) == ("ssh-rsa AAAAone a\n", 0o755)
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ("a.b=1\na.b = 2\n", "a.b=1\na.b = 2\n"),
+        ("a.b=2\nc.d = 3\na.b=1\n", "a.b=2\nc.d=3\n"),
+        (" # x\n", "# x\na.b=2\n"),
+    ],
+)
+def test_a_sysctl_file_is_rewritten_only_for_a_change(
+    module: RunModule, tmp_path: Path, before: str, after: str
+) -> None:
+    (tmp_path / "t").write_text(before)
+    result = module("sysctl", name="a.b", value="2", sysctl_file=tmp_path / "t", reload=False)
+    assert ((tmp_path / "t").read_text(), result["changed"]) == (after, before != after)
+
+
+def test_recurse_is_an_alias_in_acl(module: RunModule, tmp_path: Path) -> None:
+    assert "recursive cannot be used" in module("acl", path=tmp_path, state="query", recurse=True)["msg"]

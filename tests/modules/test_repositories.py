@@ -280,7 +280,7 @@ def test_where_a_rule_is_put_and_the_lock(module: RunModule, rules: Path) -> Non
     ]
 
 
-def test_policies(module: RunModule, rules: Path) -> None:
+def test_iptables_predicts_and_sets_a_policy(module: RunModule, rules: Path) -> None:
     given = {"chain": "FORWARD", "policy": "DROP"}
     assert module("iptables", check=True, **given)["changed"] is True
     assert module("iptables", **given)["changed"] is True
@@ -289,7 +289,7 @@ def test_policies(module: RunModule, rules: Path) -> None:
     assert module("iptables", chain="OWN", policy="DROP")["failed"] is True
 
 
-def test_chains(module: RunModule, rules: Path) -> None:
+def test_iptables_predicts_and_manages_a_chain(module: RunModule, rules: Path) -> None:
     given = {"chain": "OWN", "chain_management": True}
     assert module("iptables", check=True, **given)["changed"] is True
     assert module("iptables", **given)["changed"] is True
@@ -363,3 +363,9 @@ def test_certificates_are_validated_when_fetching_a_ppa_key(
         result = in_private_system(tmp_path, ["/etc"], lambda: call(run, loaded.OPTIONS, args, "apt_repository"))
     assert ("certificate" in result.get("msg", "").lower()) is validate, result
     assert not key.exists() if validate else key.read_text() == "the key"
+
+
+def test_the_diff_of_yum_repository_is_sorted(module: RunModule, tmp_path: Path) -> None:
+    (tmp_path / "a.repo").write_text("[b]\nname=B\nbaseurl=x\n")
+    result = module("yum_repository", name="a", description="A", baseurl="y", reposdir=tmp_path, diff=True)
+    assert result["diff"]["after"] == "[a]\nbaseurl = y\nname = A\n\n[b]\nbaseurl = x\nname = B\n\n"

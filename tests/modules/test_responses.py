@@ -77,3 +77,8 @@ def test_a_body_that_is_cut_short_is_not_stored(module, web, tmp_path, name):
     result = module(name, dest=tmp_path, **source)
     assert "the last 9 bytes are missing" in result["msg"]
     assert (result["failed"], list(tmp_path.iterdir())) == (True, [])
+
+
+@pytest.mark.parametrize(("method", "status"), [("GET", 200), ("POST", 307)])
+def test_urllib2_repeats_no_body(module, site: str, method: str, status: int) -> None:
+    assert module("uri", url=f"{site}/kept", method=method, follow_redirects="urllib2")["status"] == status

@@ -120,7 +120,7 @@ def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
 
 
 @REAL
-def test_missing_packages(run_dnf: RunDnf) -> None:
+def test_dnf_names_a_missing_package(run_dnf: RunDnf) -> None:
     missing = run_dnf(name="nope")
     assert (missing["failed"], missing["rc"], missing["failures"]) == (True, 1, ["No package nope available."])
     assert run_dnf(name="foo >= 3")["failures"] == ["No package foo >= 3 available."]
@@ -255,13 +255,15 @@ def test_keys_are_read_without_gpg(key: Path) -> None:
 
 
 @pytest.mark.parametrize("data", [b"", b"nonsense", b"\x99\x01", b"\xc6\xff", b"\xb4\x00", b"\x9b"])
-def test_invalid_keys(data: bytes) -> None:
+def test_an_invalid_key_is_refused(data: bytes) -> None:
     with pytest.raises(ValueError, match=r"it|length"):
         openpgp.keys_in(data)
 
 
 @REAL
-def test_rpm_key(module: RunModule, key: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rpm_key_checks_the_fingerprint_and_imports(
+    module: RunModule, key: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (tmp_path / ".rpmmacros").write_text(f"%_dbpath {tmp_path}/db\n")
     monkeypatch.setenv("HOME", str(tmp_path))
     fingerprint = key.with_name("fingerprints").read_text().split()[0]
@@ -281,7 +283,7 @@ def test_rpm_key(module: RunModule, key: Path, tmp_path: Path, monkeypatch: pyte
 
 
 @pytest.mark.skipif(shutil.which("apt-key") is None, reason="apt-key is not installed")
-def test_apt_key(module: RunModule, key: Path, tmp_path: Path) -> None:
+def test_apt_key_does_what_it_predicts(module: RunModule, key: Path, tmp_path: Path) -> None:
     fingerprint = key.with_name("fingerprints").read_text().split()[0]
     identity = fingerprint[-16:]
     given = {"file": key, "keyring": tmp_path / "ring.gpg"}

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from profiled import calls_of
+from standins import program
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -26,12 +27,6 @@ def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return folder
 
 
-def program(folder: Path, name: str, text: str) -> None:
-    path = folder / name
-    path.write_text("#!/bin/sh\n" + text)
-    path.chmod(0o755)
-
-
 DPKG = """case $1 in
 --get-selections) grep "^$2 " $STORE || true ;;
 --set-selections) cat > $STORE ;;
@@ -39,7 +34,7 @@ esac
 """
 
 
-def test_dpkg_selections(module: RunModule, programs: Path, tmp_path: Path) -> None:
+def test_dpkg_selections_does_what_it_predicts(module: RunModule, programs: Path, tmp_path: Path) -> None:
     program(programs, "dpkg", DPKG)
     (tmp_path / "store").write_text("tar install\n")
     predicted = module("dpkg_selections", check=True, diff=True, name="tar", selection="hold")
@@ -82,7 +77,9 @@ def debconf(programs: Path) -> None:
         ("password", "secret", None, "secret"),
     ],
 )
-def test_debconf(module: RunModule, tmp_path: Path, kind: str, value: object, stored: str | None, same: object) -> None:
+def test_debconf_does_what_it_predicts(
+    module: RunModule, tmp_path: Path, kind: str, value: object, stored: str | None, same: object
+) -> None:
     given = {"name": "pkg", "question": "pkg/q", "vtype": kind}
     predicted = module("debconf", check=True, diff=True, value=value, **given)
     assert (tmp_path / "store").read_text() == ""

@@ -63,3 +63,10 @@ def test_files_without_content_get_the_mime_type_that_file_gives(module: RunModu
             known = module("stat", path=path, follow=follow)["stat"]
             told = f"{known['mimetype']}; charset={known['charset']}"
             assert told == (said if "charset" in said else "unknown; charset=unknown")
+
+
+def test_special_bits_are_the_first_of_four_digits(module: RunModule, tmp_path: Path) -> None:
+    (tmp_path / "t").mkdir()
+    (tmp_path / "t").chmod(0o1777)
+    assert module("stat", path=tmp_path / "t")["stat"]["mode"] == "1777"
+    assert module("find", paths=[str(tmp_path)], file_type="directory")["files"][0]["mode"] == "1777"

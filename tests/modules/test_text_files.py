@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+
+import pytest
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -18,3 +20,74 @@ def test_replace_returns_its_diff_only_on_request(module: RunModule, tmp_path: P
     assert "diff" not in module("replace", check=True, **asked)
     assert module("replace", diff=True, **asked)["diff"] == expected
     assert "diff" not in module("replace", diff=True, **asked)
+
+
+@pytest.mark.parametrize("check", [True, False])
+def test_removing_a_block_creates_the_directory(module: RunModule, tmp_path: Path, *, check: bool) -> None:
+    assert not module("blockinfile", path=tmp_path / "n/t", state="absent", create=True, check=check)["changed"]
+    assert [path.name for path in tmp_path.rglob("*")] == ([] if check else ["n"])
+
+
+@pytest.mark.parametrize(
+    ("args", "before", "after"),
+    [
+        ({"insertafter": "BOF"}, "a\n", "n\na\n"),
+        ({"insertbefore": "a", "firstmatch": True}, "a\nn\n", "n\na\nn\n"),
+        ({"insertafter": "a", "firstmatch": True, "regexp": "z"}, "a\nb\nn\n", "a\nn\nb\nn\n"),
+        ({"insertafter": "a", "firstmatch": True}, "n\na\n", "n\na\n"),
+        ({"insertafter": "a"}, "a\nb\nn\n", "a\nb\nn\n"),
+        ({"insertbefore": "a", "firstmatch": True, "line": "n\na\no"}, "a\n", "n\na\no\na\n"),
+    ],
+)
+def test_where_a_line_goes(module: RunModule, tmp_path: Path, args: dict[str, Any], before: str, after: str) -> None:
+    (tmp_path / "t").write_text(before)
+    changes = [module("lineinfile", path=tmp_path / "t", **{"line": "n", **args})["changed"] for _ in range(2)]
+    assert ((tmp_path / "t").read_text(), changes) == (after, [before != after, False])
+
+
+BLOCK = "# BEGIN ANSIBLE MANAGED BLOCK\n%s\n# END ANSIBLE MANAGED BLOCK"
+
+
+@pytest.mark.parametrize(
+    ("name", "args", "before", "after", "warning"),
+    [
+        ("replace", {"regexp": "x$", "replace": "y"}, "a\rb\r\nx\r\n", "a\nb\ny\n", "converted to LF"),
+        ("replace", {"regexp": "z"}, "a\r\n", "a\r\n", ""),
+        ("blockinfile", {"state": "absent"}, "a\nc", "a\nc\n", ""),
+        ("blockinfile", {"block": "n"}, BLOCK % "o", f"{BLOCK % 'o'}\n{BLOCK % 'n'}\n", "has no newline"),
+        ("blockinfile", {"block": "", "append_newline": True, "insertafter": "a"}, "a\nz\n", "a\n\nz\n", ""),
+        ("blockinfile", {"block": "", "prepend_newline": True}, "a\n", "a\n\n", ""),
+        ("lineinfile", {"regexp": "^q", "line": "b"}, "a\nb", "a\nb\n", ""),
+        ("sysctl", {"name": "a.b", "value": "1", "reload": False}, "c=1\nc=2\n", "c=1\na.b=1\n", "sets c twice"),
+        ("cron", {"name": "n", "state": "absent"}, "A=1\n\n#Ansible: n\n@daily root x\n\n", "A=1\n", ""),
+    ],
+)
+def test_an_edit_treats_line_ends_and_repeats_as_core_does(
+    module: RunModule, tmp_path: Path, name: str, args: Any, before: str, after: str, warning: str
+) -> None:
+    path = tmp_path / "t"
+    path.write_bytes(before.encode())
+    result = module(name, **{{"sysctl": "sysctl_file", "cron": "cron_file"}.get(name, "path"): path}, **args)
+    assert (path.read_bytes().decode(), result["changed"]) == (after, before != after)
+    assert [warning in text for text in result.get("warnings", [])] == [True] * bool(warning)
+
+
+def test_removing_a_block_creates_no_file(module: RunModule, tmp_path: Path) -> None:
+    assert not module("blockinfile", path=str(tmp_path / "none"), state="absent", create=True)["changed"]
+    assert not (tmp_path / "none").exists()
+
+
+@pytest.mark.parametrize(
+    ("name", "args"),
+    [
+        ("lineinfile", {"line": "new"}),
+        ("blockinfile", {"block": "new"}),
+        ("replace", {"regexp": "old", "replace": "new"}),
+    ],
+)
+def test_an_edit_through_a_link_leaves_the_targets_mode(
+    module: RunModule, link: Path, name: str, args: dict[str, str]
+) -> None:
+    result = module(name, path=link, mode="0600", **args)
+    assert ("new" in link.read_text(), link.is_symlink(), link.stat().st_mode & 0o777) == (True, True, 0o644)
+    assert "do not apply to its target" in result["warnings"][0]

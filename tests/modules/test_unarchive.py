@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+import shutil
 import stat
 import tarfile
 import zipfile
@@ -235,3 +236,25 @@ def test_other_content_of_the_same_size_and_time_is_a_change(module: RunModule, 
     assert module("unarchive", check=True, diff=True, **given)["diff"]["prepared"].startswith(">fc")
     assert [module("unarchive", **given)["changed"] for _ in range(2)] == [True, False]
     assert seen(given["dest"]) == {"version": "1.4.2"}
+
+
+@pytest.mark.skipif(not shutil.which("unzip"), reason="needs unzip")
+def test_a_zip_without_its_directories(module: RunModule, tmp_path: Path) -> None:
+    with zipfile.ZipFile(tmp_path / "a.zip", "w") as archive:
+        archive.writestr("d/f", "x")
+    args = {"src": tmp_path / "a.zip", "dest": tmp_path, "remote_src": True, "extra_opts": ["-j"], "mode": "0750"}
+    assert [module("unarchive", **args)["changed"] for _ in range(2)] == [True, False]
+    assert ((tmp_path / "f").stat().st_mode & 0o777, (tmp_path / "d").exists()) == (0o750, False)
+
+
+def test_a_zip_restores_times_and_includes_the_directory(module: RunModule, tmp_path: Path) -> None:
+    with zipfile.ZipFile(tmp_path / "a.zip", "w") as archive:
+        archive.writestr("a/b/", "")
+        info = zipfile.ZipInfo("a/b/f")
+        info.extra = b"UT\x05\x00\x01" + (1_100_000_001).to_bytes(4, "little")
+        archive.writestr(info, "x")
+    args = {"src": tmp_path / "a.zip", "dest": tmp_path, "remote_src": True, "include": ["a/b/*"], "mode": "0750"}
+    assert [module("unarchive", **args)["changed"] for _ in range(2)] == [True, False]
+    os.utime(tmp_path / "a/b/f", (0, 0))
+    assert module("unarchive", **args)["changed"]
+    assert ((tmp_path / "a/b/f").stat().st_mtime, (tmp_path / "a/b").stat().st_mode & 0o777) == (1_100_000_001, 0o750)

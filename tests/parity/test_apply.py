@@ -41,7 +41,7 @@ CALLS: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("arguments", [[], ["--list-tasks"], ["--list-tags"], ["--tags", "x"]], ids=" ".join)
-def test_apply(arguments: list[str], tmp_path: Path) -> None:
+def test_apply_is_rendered_as_in_core(arguments: list[str], tmp_path: Path) -> None:
     tasks: list[dict[str, Any]] = []
     for label, value in KEYWORDS.items():
         for call in CALLS:

@@ -52,7 +52,7 @@ FLOWS: dict[str, list[Any]] = {
 
 @pytest.mark.parametrize("forced", [True, False], ids=["forced", "plain"])
 @pytest.mark.parametrize("flow", FLOWS.values(), ids=FLOWS.keys())
-def test_flow(flow: list[Any], tmp_path: Path, *, forced: bool) -> None:
+def test_the_same_hosts_continue_as_in_core(flow: list[Any], tmp_path: Path, *, forced: bool) -> None:
     # otherwise ansible-core ends the run silently
     missing = any("rescue" in task and "fails" not in str(task) for task in flow)
     first = {

@@ -38,7 +38,7 @@ def by_host(outcome: Any) -> Any:
 
 @pytest.mark.parametrize("strategy", ["free", "host_pinned"])
 @pytest.mark.parametrize("flow", FLOWS.values(), ids=FLOWS.keys())
-def test_flow(flow: list[Any], strategy: str, tmp_path: Path) -> None:
+def test_the_same_hosts_continue_as_in_core(flow: list[Any], strategy: str, tmp_path: Path) -> None:
     first = {"hosts": "all", "gather_facts": False, "strategy": strategy, "tasks": flow}
     second = {"hosts": "all", "gather_facts": False, "tasks": [show("second")]}
     files = {"inventory.ini": THREE, "site.yml": [first, second], "ansible.cfg": "[defaults]\nlog_path = run.log\n"}

@@ -76,7 +76,7 @@ TASKS: dict[str, list[Any]] = {
 
 
 @pytest.mark.parametrize("tasks", TASKS.values(), ids=TASKS.keys())
-def test_play(tasks: list[Any], tmp_path: Path) -> None:
+def test_variables_of_a_play_merge_as_in_core(tasks: list[Any], tmp_path: Path) -> None:
     site = [
         play(*tasks, vars=values("play"), vars_files=["vf1.yml", "vf2.yml"], roles=[with_vars({"role": "r"}, "entry")])
     ]
@@ -85,7 +85,7 @@ def test_play(tasks: list[Any], tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("form", [("--host", "a"), ("--list",), ("--list", "--export")], ids=" ".join)
-def test_inventory(form: tuple[str, ...], tmp_path: Path) -> None:
+def test_variables_of_an_inventory_merge_as_in_core(form: tuple[str, ...], tmp_path: Path) -> None:
     write(tmp_path, INVENTORY)
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("ANSIBLE_", "PYPLAY_"))}
     arguments = ["-i", "i1", "-i", "i2", "--playbook-dir", ".", *form, "-e", json.dumps(values("extra"))]

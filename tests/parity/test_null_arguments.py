@@ -42,7 +42,7 @@ def ends(told: Any) -> dict[str, list[Any]]:
     }
 
 
-def test_null(tmp_path: Path) -> None:
+def test_null_is_accepted_where_core_accepts_it(tmp_path: Path) -> None:
     tasks: list[Any] = []
     for kind in TYPES:
         for wanted in WANTED:

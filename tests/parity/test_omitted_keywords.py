@@ -40,7 +40,7 @@ OF_PLAYS = (
 SHOWS = {"command": "sh -c 'echo FOO=$FOO'", "changed_when": False, "register": "r"}
 
 
-def test_tasks(tmp_path: Path) -> None:
+def test_a_task_inherits_an_omitted_keyword(tmp_path: Path) -> None:
     tasks: list[Any] = []
     for keyword in OF_TASKS:
         tasks += [{**SHOWS, keyword: OMIT}, {"debug": {"var": "r.stdout"}}]
@@ -54,7 +54,7 @@ def test_tasks(tmp_path: Path) -> None:
     assert not differences(*run_both({"site.yml": [play(*tasks)]}, tmp_path))
 
 
-def test_plays(tmp_path: Path) -> None:
+def test_a_play_has_the_default_of_an_omitted_keyword(tmp_path: Path) -> None:
     plays = [{**play(SHOWS, {"command": "true", "notify": "h"}), "handlers": [{"name": "h", "debug": {"msg": "h"}}], keyword: OMIT}
              for keyword in OF_PLAYS]  # fmt: skip
     assert not differences(*run_both({"site.yml": plays}, tmp_path))

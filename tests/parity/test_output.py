@@ -60,7 +60,9 @@ TIMES = re.compile(r"\d{4}-\d\d-\d\d [\d:.]+|\d:\d\d:\d\d\.\d+")
         pytest.param({"STDOUT_CALLBACK": "oneline"}, [], PLAYBOOK, id="oneline"),
     ],
 )  # fmt: skip
-def test_lines(tmp_path: Path, settings: dict[str, str], options: list[str], playbook: str) -> None:
+def test_the_output_has_the_lines_of_core(
+    tmp_path: Path, settings: dict[str, str], options: list[str], playbook: str
+) -> None:
     (tmp_path / "site.yml").write_text(playbook)
     expected = lines([f"{ORACLE}/ansible-playbook"], tmp_path, settings, options)
     assert len(expected) >= 5

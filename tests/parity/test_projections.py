@@ -23,7 +23,7 @@ REGISTERS: dict[str, dict[str, Any]] = {
 }
 
 
-def test_values(tmp_path: Path) -> None:
+def test_projections_have_the_values_of_core(tmp_path: Path) -> None:
     tasks: list[Any] = []
     for label, register in REGISTERS.items():
         for how in ({}, {"loop": ["x", "y"]}, {"when": "_task is not defined"}):
@@ -35,7 +35,7 @@ def test_values(tmp_path: Path) -> None:
     assert not differences(*run_both({"site.yml": [play(*tasks)]}, tmp_path))
 
 
-def test_conditions(tmp_path: Path) -> None:
+def test_conditions_see_projections_as_in_core(tmp_path: Path) -> None:
     tasks: list[Any] = [
         {
             "command": "echo hi",
@@ -62,7 +62,7 @@ def test_conditions(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["none", "not", "true", "True", "1x", "a-b", "x"])
-def test_names(name: str, tmp_path: Path) -> None:
+def test_projections_take_the_names_that_core_takes(name: str, tmp_path: Path) -> None:
     for number, register in enumerate((name, {name: "_task.result"})):
         files = {"site.yml": [play({"command": "true", "register": register})]}
         assert not differences(*run_both(files, tmp_path / str(number)))

@@ -95,13 +95,13 @@ def warned(command: str, directory: Path) -> set[tuple[str, str]]:
     }
 
 
-def test_warnings(tmp_path: Path) -> None:
+def test_reserved_names_are_warned_of_as_in_core(tmp_path: Path) -> None:
     core = warned(f"{ORACLE}/ansible-playbook", tmp_path / "core")
     assert len(core) > 15
     assert warned(f"{sys.executable} -m pyplay", tmp_path / "ours") == core
 
 
-def test_the_names() -> None:
+def test_core_reserves_the_same_names() -> None:
     code = "from ansible.vars import reserved; print(*reserved.get_reserved_names() - {'vars'})"
     done = subprocess.run([f"{ORACLE}/python", "-c", code], capture_output=True, text=True, check=True)
     assert set(done.stdout.split()) == RESERVED

@@ -141,7 +141,7 @@ def documented(text: str) -> dict[str, Any]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("private", [pytest.param(False, id="open"), pytest.param(True, id="no_log")])
-def test_keys(private: bool, tmp_path: Path) -> None:  # noqa: FBT001  # a column of the table
+def test_results_have_the_keys_of_core(private: bool, tmp_path: Path) -> None:  # noqa: FBT001  # a column of the table
     kinds = {name: KINDS[name] for name in ("command", "directory", "debug")} if private else KINDS
     tasks = tasks_of(kinds, private=private)
     core, ours = (
@@ -153,7 +153,7 @@ def test_keys(private: bool, tmp_path: Path) -> None:  # noqa: FBT001  # a colum
     assert {name: ours.get(name) for name in differing} == {name: core[name] for name in differing}
 
 
-def test_document(tmp_path: Path) -> None:
+def test_the_json_document_has_the_keys_of_core(tmp_path: Path) -> None:
     """The callback of `ansible.posix` is ours where the collection is not installed: it is compared with what it writes."""
     expected = {
         "command failed": {"action", "changed", "exception", "failed", "msg", "rc", "cmd", "stdout"},

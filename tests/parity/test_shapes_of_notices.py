@@ -26,7 +26,7 @@ SHAPE = (
 )
 
 
-def test_lists(tmp_path: Path) -> None:
+def test_warnings_and_deprecations_are_lists_as_in_core(tmp_path: Path) -> None:
     tasks: list[Any] = []
     for result in RESULTS:
         tasks.append({"name": json.dumps(result), "says": {"result": result}, "register": "r"})

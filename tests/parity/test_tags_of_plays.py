@@ -26,6 +26,6 @@ PLAYS = [
 @pytest.mark.parametrize(
     "arguments", ["-t mine", "-t m2", "-t of_file,mine_task", "--skip-tags mine", "-t other -e t=other"]
 )
-def test_chosen(arguments: str, tmp_path: Path) -> None:
+def test_templated_tags_choose_the_tasks_that_core_chooses(arguments: str, tmp_path: Path) -> None:
     files = {"site.yml": PLAYS, "vf.yml": {"of_file": "of_file"}, "roles/r/tasks/main.yml": [SHOW]}
     assert not differences(*run_both(files, tmp_path, *arguments.split()))

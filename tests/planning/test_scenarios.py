@@ -29,7 +29,7 @@ def files_in(directory: Path) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("title", SCENARIOS)
-def test_scenario(pyplay: Any, title: str) -> None:
+def test_a_scenario_is_planned_and_applied_as_expected(pyplay: Any, title: str) -> None:
     scenario, directory = SCENARIOS[title], pyplay.root / "d"
     plays = scenario.get("plays") or [{"hosts": "a", "tasks": scenario["tasks"], "handlers": scenario.get("handlers")}]
     files = {"site.yml": json.dumps([{**play, "gather_facts": False} for play in plays]), **scenario.get("files", {})}

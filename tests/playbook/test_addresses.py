@@ -32,7 +32,7 @@ def addresses(project: Any, text: str) -> list[str]:
         ("- import_role: {name: web}", ["role:web > tasks/setup.yml > install"]),
     ],
 )
-def test_the_form(project: Any, text: str, expected: list[str]) -> None:
+def test_an_address_names_play_role_file_and_task(project: Any, text: str, expected: list[str]) -> None:
     assert addresses(project, text) == expected
 
 

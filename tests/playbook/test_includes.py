@@ -97,7 +97,7 @@ def test_params_of_nested_includes_stack_outermost_first(project: Project) -> No
     assert included(project, inner)[0].include_params == ({"x": 1}, {"x": 2})
 
 
-def test_include_role(project: Project) -> None:
+def test_an_included_role_has_its_options_and_dependencies(project: Project) -> None:
     (include,) = project.tasks(
         "- include_role: {name: r, tasks_from: other, public: true, apply: {tags: [t]}}\n  vars: {v: 1}",
         {

@@ -144,7 +144,7 @@ def test_names_of_imports_are_rendered_with_static_variables(project: Project) -
         ("- hosts: a\n  tasks: [{ping: , wehn: x}]\n- hosts: b\n  taks: []\n", [("unknown-keyword", 2), ("unknown-keyword", 4)]),
     ],
 )  # fmt: skip
-def test_errors(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
+def test_each_fault_of_a_play_is_reported(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
     assert sorted(project.faults(text)) == sorted(expected)
 
 
@@ -199,7 +199,7 @@ def test_a_key_given_twice_is_a_warning(project: Project) -> None:
     assert [w.code for w in project.warnings] == ["duplicate-key"]
 
 
-def test_implicit_tasks(project: Project) -> None:
+def test_implicit_tasks_inherit_from_their_play(project: Project) -> None:
     (play,) = project.load("- hosts: all\n  become: true\n")
     task = project.loader.make_task(play, "ansible.builtin.setup", {}, tags=("always",), become=play.keywords["become"])
     assert (task.become, task.play_id, project.loader.tasks[task.id]) == (True, play.id, task)

@@ -245,7 +245,7 @@ def test_a_role_with_an_argument_spec_checks_its_variables_first(project: Projec
         ("[gone, r, away]", [("missing-role", 2), ("missing-role", 2)]),
     ],
 )
-def test_errors(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
+def test_each_fault_of_a_role_entry_is_reported(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
     assert project.faults(f"- hosts: all\n  roles: {text}\n", role("r")) == expected
 
 

@@ -140,7 +140,7 @@ def test_with_x_is_a_loop_over_a_lookup(project: Project) -> None:
     assert (task.loop, task.loop_with) == ([[1], [2]], "nested")
 
 
-def test_kinds(project: Project) -> None:
+def test_the_action_decides_the_kind_of_a_task(project: Project) -> None:
     found = project.tasks("- ping:\n- meta: noop\n- include_tasks: x\n- include_role: {name: y}")
     assert [t.kind for t in found] == [
         TaskKind.TASK, TaskKind.META, TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE,

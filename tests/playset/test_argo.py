@@ -60,7 +60,7 @@ def test_a_converted_manifest_renders_and_lists_the_rest(site):
     ("pullRequest: {github: {owner: o, repo: r, tokenRef: {key: k}}}", "pull_request: {provider: github, repository: o/r, token_file: github.token}"),
     ("plugin: {configMapRef: {name: p}, input: {parameters: {a: 1}}}", "plugin: {url: 'https://p.invalid', token_file: p.token, parameters: {a: 1}}"),
 ])  # fmt: skip
-def test_generators(theirs, ours):
+def test_generators_are_converted(theirs, ours):
     text = convert(f"kind: ApplicationSet\nspec:\n  generators:\n  - {theirs}", "a")
     assert yaml.safe_load(text)["playsets"][0]["generators"] == [yaml.safe_load(ours)]
 
@@ -99,7 +99,7 @@ def test_a_merge_on_server_overrides_the_right_cluster(site, dot, keys, generato
     ('{{ index .path.segments 0 | replace "_" "-" | lower }}', '{{ path.segments[0] | replace("_", "-") | lower }}'),
     ("{{ if .a }}b{{ end }}", None),
 ])  # fmt: skip
-def test_templates(theirs, ours):
+def test_templates_are_translated_or_noted(theirs, ours):
     notes = []
     assert translate(theirs, notes.append) == (ours or theirs)
     assert bool(notes) == (ours is None)

@@ -40,7 +40,7 @@ def synced(output):
     return re.findall(r"shop-(\S+): syncing", output)
 
 
-def test_the_story(site, root):
+def test_sixty_applications_roll_out_ring_by_ring(site, root):
     def define(name="shop-{{ env }}-{{ name }}", groups="region_*"):
         site.define(
             {"matrix": [{"list": [{"env": env, "ring": ring} for env, ring in RINGS.items()]}, {"inventory": {"groups": groups}}]},

@@ -108,7 +108,7 @@ def ask(site, server):
 
 
 @pytest.mark.parametrize("provider", APIS)
-def test_scm(ask, provider):
+def test_repositories_are_listed_and_filtered(ask, provider):
     assert ask("scm", provider, "repository") == [("shop",), ("blog",), ("wiki",)]
     assert ask("scm", provider, all_branches=True, clone_protocol="https", filters=[{"label_match": "shop", "branch_match": "^f"}]) == [
         {"organization": "acme", "repository": "shop", "url": "https://forge/acme/shop.git", "labels": ["t-shop"], "branch": "feature/X", "branch_normalized": "feature-x", "sha": SHA, "short_sha": SHA[:8]}
@@ -121,7 +121,7 @@ def test_scm(ask, provider):
 
 
 @pytest.mark.parametrize("provider", APIS)
-def test_pull_requests(ask, provider):
+def test_pull_requests_are_listed_and_filtered(ask, provider):
     assert ask("pull_request", provider, labels=["preview"]) == [
         {"number": 1, "title": "{{ 7 * 7 }}", "author": "acme", "branch": "feature/X.1", "branch_slug": "feature-x-1", "target_branch": "main", "head_sha": SHA, "head_short_sha": SHA[:8], "labels": ["preview"]}
     ]  # fmt: skip

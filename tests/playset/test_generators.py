@@ -40,7 +40,7 @@ def program(script, **more):
     ({"inventory": {"hosts": "all", "vars": {"size": 3}}}, [H3]),
     ({"inventory": {"hosts": "region_us", "flat_list": True}}, [{"members": [H3]}]),
 ])  # fmt: skip
-def test_generators(site, generator, expected):
+def test_each_generator_gives_its_parameters(site, generator, expected):
     assert site.generate(generator) == expected
 
 

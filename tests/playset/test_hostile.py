@@ -107,7 +107,7 @@ def test_hostile_files_in_a_repository(site, text, message):
     ([".."], 2, "invalid path"), ([".git"], 2, "invalid path"), ("0123456789", 3, "contains more than"),
     ([letter * 250 for letter in "abcdefghij"], 12, "wrote more than"),
 ])  # fmt: skip
-def test_hostile_trees(site, names, depth, message):
+def test_a_hostile_tree_is_refused(site, names, depth, message):
     site.commit({"a": "x" * (1 << 20 if depth == 3 else 1)})
     entry = f"100644 blob {site.git('rev-parse', 'HEAD:a')}"
     for _ in range(depth):

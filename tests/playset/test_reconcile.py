@@ -171,7 +171,7 @@ def test_secrets_are_stored_encrypted_or_not_at_all(site):
     ({"ignore_differences": ["parameters.v"]}, "none", "forget"),
     ({"preserved_fields": ["parameters.v"]}, "none", "forget"),
 ])  # fmt: skip
-def test_policies(site, keys, changed, gone):
+def test_the_policy_limits_updates_and_deletions(site, keys, changed, gone):
     site.define(numbered(1, 2, v=1), template={"hosts": "h{{ n }}"}, **keys)
     site.reconcile()
     site.define(numbered(2, 3, v=True), template={"hosts": "h{{ n }}"}, **keys)

@@ -309,7 +309,7 @@ def test_a_new_application_does_not_wait_for_a_removal_in_a_later_step():
     assert leave(deployed().push("v1", ["a9"], ("c1",)), "c1").settle() == "a9 c1"
 
 
-def test_reverse_deletion():
+def test_deletion_goes_in_reverse_and_stops_at_a_failure():
     world = deployed(reverse_deletion=True)
     world.rollout = remove(world.rollout, NAMES, world.now, destroy=True)
     assert world.settle(destroy={"b2": BAD}) == "c1 b1 b2 b3"
@@ -321,7 +321,7 @@ def test_reverse_deletion():
     ("moment", "synced"),
     [("03T21:59", ""), ("03T22:00", "a1 b1"), ("04T01:30", "a1"), ("04T02:00", ""), ("04T22:00", "")],
 )
-def test_windows(moment, synced):
+def test_syncs_wait_for_their_window(moment, synced):
     friday_night = Window(
         allows=True, days=["fri"], start=time(22), duration=4 * 3600, time_zone=ZoneInfo("Europe/Berlin")
     )
@@ -412,5 +412,5 @@ class Model(RuleBasedStateMachine):
 
 
 @pytest.mark.parametrize("examples", [60, pytest.param(1000, marks=pytest.mark.slow)])
-def test_model(examples):
+def test_the_state_machine_agrees_with_the_model(examples):
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=30, deadline=None))

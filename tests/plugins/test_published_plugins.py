@@ -39,7 +39,7 @@ def program(name: str) -> str:
     ("community.general.unixy", "Say hello..."), ("community.general.default_without_diff", "PLAY RECAP"),
     ("community.general.oneline", "a | CHANGED"), ("ansible.posix.json", '"stats"'), ("ansible.posix.debug", "MSG:"),
 ])  # fmt: skip
-def test_stdout_callbacks(pyplay, name: str, text: str) -> None:
+def test_published_stdout_callbacks_write_their_output(pyplay, name: str, text: str) -> None:
     """Each is wrapped as ansible-runner does it, so that it runs even where a pyplay reporter has its name."""
     pyplay.write({"more/wrapper.py": f"""
         from ansible.plugins.loader import callback_loader
@@ -53,7 +53,7 @@ def test_stdout_callbacks(pyplay, name: str, text: str) -> None:
     assert (done.code, text in done.out, "plugin" in done.err) == (0, True, False), done.err
 
 
-def test_notification_callbacks(pyplay) -> None:
+def test_published_notification_callbacks_deliver(pyplay) -> None:
     names = ",".join(f"community.general.{name}" for name in ("context_demo", "log_plays", "print_task", "syslog_json"))
     with socket.socket(type=socket.SOCK_DGRAM) as syslog:
         syslog.bind(("127.0.0.1", 0))
@@ -64,7 +64,7 @@ def test_notification_callbacks(pyplay) -> None:
     assert "Say hello" in (pyplay.root / "logs/a").read_text()
 
 
-def test_sops(pyplay) -> None:
+def test_sops_variables_are_decrypted_and_masked(pyplay) -> None:
     key = pyplay.root / "key"
     subprocess.run([program("age-keygen"), "-o", key], check=True)
     recipient = subprocess.check_output(["age-keygen", "-y", key], text=True).strip()
@@ -87,7 +87,7 @@ def test_sops(pyplay) -> None:
     assert "the vars plugin 'community.sops.sops' failed" in pyplay.play(tasks).err
 
 
-def test_pickle(pyplay) -> None:
+def test_the_pickle_cache_keeps_facts(pyplay) -> None:
     pyplay.environ |= {"ANSIBLE_CACHE_PLUGIN": "pickle", "ANSIBLE_CACHE_PLUGIN_CONNECTION": "facts"}
     pyplay.play("- set_fact: {kept: 1, cacheable: true}")
     assert pyplay.play("- assert: {that: ansible_facts.kept == 1}").code == 0

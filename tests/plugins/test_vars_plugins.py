@@ -30,7 +30,7 @@ class VarsModule(BaseVarsPlugin):
 
 
 @pytest.mark.parametrize("core", [False, pytest.param(True, marks=[pytest.mark.parity, pytest.mark.slow])])
-def test_precedence(pyplay, *, core: bool) -> None:
+def test_vars_plugins_have_their_precedence(pyplay, *, core: bool) -> None:
     for source in ORDER:
         name, place, entity = source.split("_")
         folder = name if name != "files" else "host_vars" if entity == "a" else "group_vars"

@@ -43,7 +43,7 @@ def with_busybox(project: Path, *arguments: str | Path) -> str:
     return done.stdout + done.stderr
 
 
-def test_everyday_tasks(project):
+def test_everyday_tasks_converge_with_busybox(project):
     run = ("-m", "pyplay", "-i", "box,", "-c", "local", "-e", f"top={project} system=Linux", "everyday.yml")
     assert "could not be gathered" not in with_busybox(project, *run)
     again = with_busybox(project, *run, "--diff")

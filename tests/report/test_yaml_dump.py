@@ -26,7 +26,7 @@ from pyplay.report.yaml_dump import dump_yaml
         pytest.param({"a": 10**5000 > 1, 3: "no"}, ResultFormat(), "\n    '3': 'no'\n    a: true", id="keys"),
     ],
 )  # fmt: skip
-def test_yaml(value: Any, form: ResultFormat, expected: str) -> None:
+def test_a_value_is_written_as_yaml_that_reads_back(value: Any, form: ResultFormat, expected: str) -> None:
     if form.pretty is False:
         assert yaml.safe_load(dump_yaml(value, form)) == value
         return

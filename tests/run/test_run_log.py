@@ -37,7 +37,7 @@ HEAD = re.compile(
         ("the word is s3cret\n", "INFO", "the word is ***"),
     ],
 )
-def test_a_record(tmp_path: Path, text: str, level: str, logged: str) -> None:
+def test_a_record_has_time_process_and_level(tmp_path: Path, text: str, level: str, logged: str) -> None:
     path, faults = tmp_path / "log", []
     log = RunLog(
         str(path),

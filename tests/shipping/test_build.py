@@ -155,7 +155,7 @@ def test_a_path_is_a_module_too(tmp_path: Path) -> None:
         ("a.py", b"#!mypython\nfrom ansible.module_utils.basic import AnsibleModule", "python"),
     ],
 )
-def test_kinds(tmp_path: Path, name: str, source: bytes, style: str) -> None:
+def test_the_style_of_a_module_is_recognized(tmp_path: Path, name: str, source: bytes, style: str) -> None:
     assert find_style(tmp_path / name, source) == style
 
 

@@ -51,5 +51,5 @@ def test_own_options_read_alike(path: Path) -> None:
         ),
     ],
 )
-def test_forms(text: str, expected: list[Import]) -> None:
+def test_each_form_of_import_is_found(text: str, expected: list[Import]) -> None:
     assert scan_imports(text, "pack.age") == expected == find_imports(ast.parse(text), "pack.age")

@@ -89,7 +89,7 @@ from pyplay.shipping.sanitizer import MAX_FACTS
         pytest.param(CallResult(2, b'{"rc": 2}', b""), {"rc": 2}, id="a status of its own"),
     ],
 )
-def test_answers(call: CallResult, expected: dict[str, Any]) -> None:
+def test_the_output_of_a_module_becomes_its_result(call: CallResult, expected: dict[str, Any]) -> None:
     assert parse_result(call) == expected
 
 

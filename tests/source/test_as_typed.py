@@ -46,7 +46,7 @@ def test_unknown_keys_of_requirements_are_warnings(tmp_path):
 
 
 @pytest.mark.parametrize("typed", NUMBER_LIKE)
-def test_a_playset(tmp_path, typed):
+def test_names_and_revisions_of_a_playset_stay_as_typed(tmp_path, typed):
     text = f"""
     playsets:
     - name: 010

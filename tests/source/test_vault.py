@@ -33,7 +33,7 @@ def test_what_ansible_vault_wrote_is_read() -> None:
 
 @settings(max_examples=20)
 @given(st.binary(max_size=100), st.sampled_from(["default", "prod"]))
-def test_round_trip(data: bytes, label: str) -> None:
+def test_only_the_right_password_gives_the_data_back(data: bytes, label: str) -> None:
     text = encrypt(data, VaultSecret(label, b"x"))
     assert decrypt(text, b"x") == data
     assert decrypt(text, b"y") is None

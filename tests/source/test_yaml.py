@@ -197,7 +197,7 @@ def test_what_pyyaml_writes_is_read_back(value: Any) -> None:
     assert yaml.load_text(pyyaml.safe_dump(value), "f") == value
 
 
-def test_files(tmp_path: Path) -> None:
+def test_empty_files_and_byte_order_marks_are_read(tmp_path: Path) -> None:
     (tmp_path / "bom.yml").write_bytes(b"\xef\xbb\xbfa: 1\n")
     (tmp_path / "empty.yml").write_text("# nothing\n")
     (tmp_path / "a.json").write_text('{\n\t"a": "\\ud83d\\ude00", "b": [1, null]\n}\n')

@@ -21,7 +21,7 @@ DEEP = 3000
         pytest.param("a: " + "[" * 600 + "]" * 600, id="more than Python takes"),
     ],
 )
-def test_too_deep(text: str) -> None:
+def test_deep_nesting_is_an_error_with_a_hint(text: str) -> None:
     with pytest.raises(PlaybookError) as caught:
         load_text(text, "deep.yml")
     (fault,) = caught.value.diagnostics

@@ -119,7 +119,10 @@ def formats():
     """Yield the fields of what is stored as records, under the number of its format."""
     for tag, kind in RECORDS.items():
         yield f"format plan {archive.FORMAT_VERSION}", [f"{tag}.{name}" for name in _fields(kind)]
-    for kind in Application, *map(vars(state).get, ["Deployment", "Health", "Job", "Member", "Override", "Phase", "Rollout"]):
+    for kind in (
+        Application,
+        *map(vars(state).get, ["Deployment", "Health", "Job", "Member", "Override", "Phase", "Rollout"]),
+    ):
         yield f"format playset {PLAYSET_FORMAT}", [f"{kind.__name__}.{name}" for name in _fields(kind)]
 
 

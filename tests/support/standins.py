@@ -1,4 +1,4 @@
-"""Stand-ins for container engines that are not installed: they check their arguments and run the command locally."""
+"""Stand-ins for programs. Those of container engines check their arguments and run the command locally."""
 
 from __future__ import annotations
 
@@ -45,3 +45,10 @@ def stand_in(
     expected = {"words": list(words), "environment": dict(environment or {}), "fault": fault, "status": status}
     (folder / f"{name}.json").write_text(json.dumps(expected))
     return path
+
+
+def program(directory: Path, name: str, script: str) -> Path:
+    """Write a shell script that stands in for the program `name`."""
+    (directory / name).write_text(f"#!/bin/sh\n{script}\n")
+    (directory / name).chmod(0o755)
+    return directory / name

@@ -39,7 +39,7 @@ def knowing(lab, known: Path) -> str:
     return str(inventory)
 
 
-def test_passwordless_sudo(lab) -> None:
+def test_sudo_without_a_password_becomes_each_user(lab) -> None:
     run = lab.play(WHO)
     assert '"msg": "deploy root plain"' in run.out, run.out + run.err
 

@@ -36,7 +36,7 @@ DATABASE = """
 """
 
 
-def test_the_story(lab: Any) -> None:
+def test_lifecycle_rules_guard_a_release_on_a_real_host(lab: Any) -> None:
     def apply(variables: str, code: int, *words: str) -> str:
         done = lab.pyplay(
             "apply", "-i", lab.inventory(hosts="h1 h2"), "site.yml", "--auto-approve", "-e", variables, *words

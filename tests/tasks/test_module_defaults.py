@@ -62,7 +62,7 @@ def found(*levels: dict[str, Any], action: str = "a.b.new", names: Any = None) -
         ([{"new": None}], {}),
     ],
 )
-def test_levels(levels: list[dict[str, Any]], expected: dict[str, Any]) -> None:
+def test_inner_defaults_replace_outer_ones(levels: list[dict[str, Any]], expected: dict[str, Any]) -> None:
     assert found(*levels) == expected
 
 

@@ -68,7 +68,7 @@ def test_methods_and_statements(make_templar: Callable[..., Templar], kind: type
 
 
 @pytest.mark.parametrize("call", ["own | {}(data)", "data | {}(own)", "own | {}('x', data)", "mine | {}(theirs)"])
-def test_filters(make_templar: Callable[..., Templar], call: str) -> None:
+def test_no_filter_makes_a_template_of_data(make_templar: Callable[..., Templar], call: str) -> None:
     own = Trusted("{}x%s")
     templar = make_templar(own=own, data=DATA, mine=SourceList([SourceMap({"a": own})]), theirs=[{DATA: DATA}])
     names = {*FILTERS, *jinja2.filters.FILTERS} - {"password_hash", "vault"}  # these two are slow

@@ -38,7 +38,7 @@ VARIABLES = {
     ("('x' | vault('pw', wrap_object=true)) is ansible._protomatter.tagged_with('VaultedValue')", True),
     ("('x' | vault('pw')) is ansible._protomatter.tagged_with('VaultedValue')", False),
 ])  # fmt: skip
-def test_marks(expression: str, expected: Any) -> None:
+def test_playbooks_can_ask_for_the_marks_of_a_value(expression: str, expected: Any) -> None:
     templar = Templar(standard_environment(load_settings({}, "/")), MapScope(VARIABLES))
     assert templar.evaluate(expression) == expected
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib.util
 import json
 import os
 from functools import wraps
@@ -63,7 +64,7 @@ def rows() -> list[Any]:
 
 
 @pytest.mark.parametrize(("expression", "outcome", "variables"), rows())
-def test_expression(
+def test_an_expression_gives_what_core_gave(
     expression: str, outcome: dict[str, Any], variables: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("TZ", "UTC")
@@ -88,3 +89,33 @@ def test_every_difference_is_still_in_the_tables() -> None:
 @pytest.mark.parametrize("registry", [FILTERS, TESTS])
 def test_every_function_is_documented(registry: dict[str, Any]) -> None:
     assert [name for name, function in registry.items() if not function.__doc__] == []
+
+
+UNSTABLE = ("password_hash", "vault('pw'", "hostname')|length")
+"""Expressions whose result changes with every run or machine."""
+
+
+def load_observe() -> Any:
+    spec = importlib.util.spec_from_file_location("observe", HERE / "observe.py")
+    assert spec is not None
+    assert spec.loader is not None
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+@pytest.mark.slow
+@pytest.mark.parity
+@pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
+@pytest.mark.parametrize("path", sorted(HERE.glob("*/cases/*.json")), ids=lambda path: path.stem)
+def test_core_still_gives_the_stored_outcome(path: Path) -> None:
+    table = json.loads(path.read_text())
+    cases = [case for case in table["cases"] if not any(word in case[0] for word in UNSTABLE)]
+    outcomes = load_observe().observe(table["vars"], [text for text, _ in cases], path.parent)
+    for (text, before), now in zip(cases, outcomes, strict=True):
+        if "error" in before or "error" in now:
+            assert ("error" in before) is ("error" in now), text
+        elif any(f"|{name}(" in text for name in UNORDERED):
+            assert sorted(now["value"], key=repr) == sorted(before["value"], key=repr), text
+        else:
+            assert now == before, text

@@ -32,7 +32,7 @@ def compared(bench, condition, **options):
         ("n | random > 7", []),
     ],
 )  # fmt: skip
-def test_operands(bench, condition, lines):
+def test_a_failed_assert_shows_the_compared_values(bench, condition, lines):
     assert compared(bench, condition) == lines
 
 

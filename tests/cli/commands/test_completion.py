@@ -30,6 +30,7 @@ ROWS = [
     ("-i hosts site.yml --start-at-task on", ["one thing"]),
     ("adhoc -i hosts d", ["db", "db1"]),
     ("adhoc db1 -m", []),
+    ("adhoc db1 --module-n", ["--module-name"]),
     ("vault en", ["encrypt", "encrypt_string"]),
     ("vault encrypt --vault-i", ["--vault-id"]),
     ("doc -t fi", ["filter"]),
@@ -51,9 +52,8 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.parametrize(("typed", "expected"), ROWS)
 @pytest.mark.usefixtures("project")
-def test_completion_candidates(typed: str, expected: list[str]) -> None:
-    found = candidates(typed.split(" "))
-    assert found == expected or (typed.endswith(" -m") and "--module-name" not in found)
+def test_completion_offers_exactly_the_fitting_words(typed: str, expected: list[str]) -> None:
+    assert candidates(typed.split(" ")) == expected
 
 
 def shell_environment() -> dict[str, str]:

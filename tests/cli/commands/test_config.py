@@ -137,3 +137,11 @@ def test_settings_without_effect_are_listed_only_on_request(pyplay: CommandLine)
     told = pyplay("p.yml", "-v").err
     assert f"Using {pyplay.root}/ansible.cfg as config file\n" in told
     assert "[defaults] nocows" in told
+
+
+def test_each_dumped_setting_is_listed(pyplay) -> None:
+    dumped = {
+        entry["name"] for entry in json.loads(pyplay("config", "dump", "--format", "json").out) if "name" in entry
+    }
+    assert "CONFIG_FILE" in dumped
+    assert dumped <= json.loads(pyplay("config", "list", "--format", "json").out).keys()

@@ -175,3 +175,8 @@ def test_lists_are_those_of_ansible_core(project: Project, ours: Words, words: l
     project.environ["ANSIBLE_ROLES_PATH"] = str(project.root / ".ansible/roles")
     expected = [line.rstrip() for line in theirs(project)(*words).splitlines() if not line.startswith("[WARNING]")]
     assert [line.rstrip() for line in ours(*words).splitlines()] == expected
+
+
+def test_a_new_role_may_be_named_by_its_path(pyplay) -> None:
+    assert pyplay("galaxy", "role", "init", "roles/app").code == 0
+    assert (pyplay.root / "roles/app/tasks/main.yml").is_file()

@@ -111,7 +111,7 @@ def test_unknown_names_are_reported_before_the_run(pyplay: CommandLine) -> None:
     ("--audit", "These tasks share the name pipe, and no edge orders them"),
     pytest.param("--format svg", "</svg>", marks=pytest.mark.skipif(not shutil.which("dot"), reason="needs Graphviz")),
 ])  # fmt: skip
-def test_formats(site: CommandLine, words: str, expected: str) -> None:
+def test_the_graph_is_written_in_each_format(site: CommandLine, words: str, expected: str) -> None:
     assert expected in site("graph", *SITE, *words.split()).out
 
 

@@ -71,7 +71,7 @@ def test_standard_input_and_output(vault: CommandLine) -> None:
     assert shown(vault, "out") == "piped\n"
 
 
-def test_rekeying(vault: CommandLine) -> None:
+def test_rekey_encrypts_with_the_new_password_and_id(vault: CommandLine) -> None:
     vault("vault", "encrypt", "--vault-id", "one", "plain")
     assert vault("vault", "rekey", "--vault-id", "one", "--new-vault-id", "new@two", "plain").code == 0
     assert header(vault, "plain") == "$ANSIBLE_VAULT;1.2;AES256;new"

@@ -86,7 +86,9 @@ def tree(pyplay: CommandLine) -> CommandLine:
         (["-s", "-t", "lookup", "env"], ["lookup('env', term"]),
     ],
 )  # fmt: skip
-def test_described(tree: CommandLine, words: list[str], shown: list[str]) -> None:
+def test_doc_describes_what_users_and_collections_provide(
+    tree: CommandLine, words: list[str], shown: list[str]
+) -> None:
     done = tree("doc", *words)
     assert done.code == 0, done.err
     for text in shown:
@@ -106,7 +108,7 @@ def test_described(tree: CommandLine, words: list[str], shown: list[str]) -> Non
         (["-F"], ["mine", "ns.coll.theirs", "ours", "silent"]),
     ],
 )
-def test_listed(tree: CommandLine, words: list[str], names: list[str]) -> None:
+def test_doc_lists_what_users_and_collections_provide(tree: CommandLine, words: list[str], names: list[str]) -> None:
     done = tree("doc", *words)
     assert (done.code, [line.split()[0] for line in done.out.splitlines()]) == (0, names)
 
@@ -141,7 +143,7 @@ def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
         (["-l", "-s"], 2, "are mutually exclusive"),
     ],
 )
-def test_refused(tree: CommandLine, words: list[str], code: int, said: str) -> None:
+def test_doc_refuses_what_it_cannot_describe(tree: CommandLine, words: list[str], code: int, said: str) -> None:
     done = tree("doc", *words)
     assert (done.code, said in done.err) == (code, True), done.err
 

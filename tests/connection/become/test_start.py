@@ -207,7 +207,7 @@ def test_a_program_that_ends_early_is_reported() -> None:
         pytest.param(BecomeOptions(method="doas", password="x"), "doas -u root id", id="doas with password"),
     ],
 )
-def test_command_lines(options: BecomeOptions, expected: str) -> None:
+def test_each_method_builds_its_command_line(options: BecomeOptions, expected: str) -> None:
     words = METHODS[options.method].command(options, ["id"], "KEY")
     shown = ["PROMPT" if "KEY" in word else "SHELL" if word.startswith("eval") else word for word in words]
     assert shown == shlex.split(expected)

@@ -44,7 +44,7 @@ def target(tmp_path: Path, text: str = "", host: str = "web1", **options: object
         ("", None),
     ],
 )
-def test_lines(line: str, expected: tuple[str, str] | None) -> None:
+def test_a_line_splits_into_keyword_and_value(line: str, expected: tuple[str, str] | None) -> None:
     setting = parse_line(line, "here")
     assert (setting and (setting.keyword, setting.value)) == expected
 
@@ -68,7 +68,7 @@ def test_a_line_without_a_value_is_refused() -> None:
         (["WEB"], "web", True),
     ],
 )
-def test_patterns(patterns: list[str], name: str, *, expected: bool) -> None:
+def test_host_patterns_match_as_in_openssh(patterns: list[str], name: str, *, expected: bool) -> None:
     assert matches(name, patterns) is expected
 
 
@@ -423,7 +423,9 @@ def test_ignored_keywords_are_ignored(tmp_path: Path) -> None:
         ("ProxyJump ssh://u@b:5/", (Jump("b", "u", 5),), None),
     ],
 )
-def test_proxies(tmp_path: Path, text: str, jumps: tuple[Jump, ...], command: str | None) -> None:
+def test_jump_hosts_and_proxy_commands_are_resolved(
+    tmp_path: Path, text: str, jumps: tuple[Jump, ...], command: str | None
+) -> None:
     found = target(tmp_path, text)
     assert (found.jumps, None if jumps else found.proxy_command) == (jumps, command)
 
@@ -437,7 +439,7 @@ def test_environment_and_known_hosts(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert found.known_hosts_file == f"{tmp_path}/a"
 
 
-def test_tokens() -> None:
+def test_percent_tokens_are_expanded() -> None:
     answers = HostSettings(values={"hostname": "real", "port": "5", "user": "u"})
     assert expand("%h %n %p %r %%", "alias", answers) == "real alias 5 u %"
 

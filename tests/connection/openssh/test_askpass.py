@@ -56,7 +56,7 @@ def answers(**options: Any) -> PromptAnswerer:
         pytest.param({}, KEY_PROMPT, "", "no", id="an unknown key without anybody to ask"),
     ],
 )  # fmt: skip
-def test_answers(options: dict[str, Any], prompt: str, kind: str, expected: str | None) -> None:
+def test_only_known_prompts_are_answered(options: dict[str, Any], prompt: str, kind: str, expected: str | None) -> None:
     told = answers(**options)
     assert drive(told.answer(kind, prompt)) == expected
     assert (told.unanswered == prompt) is (expected is None)

@@ -38,7 +38,9 @@ HASHED = "|1|TKkgIjNDLwh7NtzrKu2q5J8T8LU=|"
         pytest.param(["h1 K0", "h1 K1"], "h1", 22, (2, 0, 0), id="two keys"),
     ],
 )
-def test_lookup(tmp_path: Path, lines: list[str], name: str, port: int, found: tuple[int, int, int]) -> None:
+def test_known_hosts_gives_the_keys_of_a_host(
+    tmp_path: Path, lines: list[str], name: str, port: int, found: tuple[int, int, int]
+) -> None:
     text = re.sub(r"K(\d)", lambda found: KEYS[int(found[1])], "\n".join(lines))  # once: keys may hold such words
     (tmp_path / "known").write_text(text)
     keys = KnownHosts([str(tmp_path / "known")]).lookup(name, port)

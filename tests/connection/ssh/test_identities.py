@@ -140,7 +140,7 @@ def site(keys, tmp_path):
         pytest.param("IdentityFile {k}/ok_bound.pub", "ssh", id="agent key bound to destinations"),
     ],
 )  # fmt: skip
-def test_identities(site, lines, client):
+def test_we_log_in_with_the_identities_that_ssh_uses(site, lines, client):
     async def go():
         async with site.running(lines):
             assert await site.ssh_logs_in()
@@ -192,7 +192,7 @@ def test_a_key_that_asyncssh_cannot_read_goes_to_ssh_before_any_login(site, tmp_
         pytest.param("@cert-authority * {ca}", "yes", None, id="foreign certificate, unknown key"),
     ],
 )
-def test_host_keys(site, known, checking, client):
+def test_we_accept_the_host_keys_that_ssh_accepts(site, known, checking, client):
     async def go():
         lines = f"IdentityFile {{k}}/ok_plain\nStrictHostKeyChecking {checking}"
         async with site.running(lines, known):

@@ -73,7 +73,7 @@ def refused(tmp_path: Path, match: str, changes: dict[str, Any], **rules: Any) -
         pytest.param({"private_key_file": "/nonexistent", "password": "demo-pass"}, id="password after a missing key"),
     ],
 )
-def test_logins(tmp_path: Path, changes: dict[str, Any]) -> None:
+def test_each_way_of_logging_in_works(tmp_path: Path, changes: dict[str, Any]) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
             assert await says(connector, ssh_options(fleet, fleet.hosts[0], **changes)) == "demo"

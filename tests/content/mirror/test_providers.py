@@ -103,7 +103,7 @@ def publish(site: TlsSite, tmp_path: Path, *versions: str, platform: str = LINUX
         ("file:///srv/mirror/", None), ("https://me:secret@x.example/", None),
     ],
 )  # fmt: skip
-def test_base_urls(url: str, expected: str | None) -> None:
+def test_a_base_url_is_normalized(url: str, expected: str | None) -> None:
     if expected is None:
         with pytest.raises(ContentError):
             base_url(url)
@@ -321,7 +321,7 @@ def test_constraints_choose_as_terraform_does(text: str, newest: str) -> None:
 @pytest.mark.parametrize(
     "text", ["v1.2", "1.x", "1.*", "=> 1", "1.2.3.4", "1,", ",", "latest", "~> ", "1 2", "1.2-beta", "1" * 500]
 )
-def test_invalid_constraints(text: str) -> None:
+def test_an_invalid_constraint_is_refused(text: str) -> None:
     with pytest.raises(ValueError, match=r"."):
         Constraint(text)
 

@@ -113,7 +113,7 @@ def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
         ("mysql.mysql_user", {"name": "a"}, (["a:localhost"], "", True)),
     ],
 )
-def test_shipped_declarations(module: str, args: dict[str, Any], expected: Any) -> None:
+def test_a_shipped_declaration_reads_names_from_arguments(module: str, args: dict[str, Any], expected: Any) -> None:
     wish = BUILDER.declarations.get(f"community.{module}").desired_resources(args)
     assert (wish and (wish.names, wish.endpoint, wish.present)) == expected
 

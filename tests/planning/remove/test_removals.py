@@ -43,7 +43,7 @@ PROTECTED = entry("/d/f", prevent_destroy=True, place="site.yml:3:5")
         pytest.param(entry("/d/f", destroy=False), ["forget /d/f", "forget /d"], id="destroy is false"),
     ],
 )
-def test_dispositions(inner: Entry, dispositions: list[str]) -> None:
+def test_a_directory_goes_only_with_what_it_holds(inner: Entry, dispositions: list[str]) -> None:
     assert [f"{each.fate} {each.key.identity}" for each in destroyed(entry("/d"), inner)] == dispositions
 
 

@@ -19,6 +19,6 @@ from pyplay.planning.render.contradictions import edited_lines
         *(([], hostile, []) for hostile in (None, "text", [1], {"before": 1, "after": "b"})),
     ],
 )
-def test_edited_lines(planned: Any, actual: Any, shown: list[str]) -> None:
+def test_the_edited_lines_are_shown(planned: Any, actual: Any, shown: list[str]) -> None:
     lines = edited_lines(planned, actual, lambda text: text.replace("top\nsecret", "***"))
     assert [line.strip() for line in lines[3:]] == shown

@@ -19,7 +19,7 @@ from pyplay.remote.module_utils.no_log import MASK
         pytest.param("a=1|*", "*", "a=1|*", id="an unchanged secret hides nothing"),
     ],
 )
-def test_former_secrets(before: str, after: str, shown: str) -> None:
+def test_a_former_secret_is_masked_in_the_diff(before: str, after: str, shown: str) -> None:
     table = str.maketrans({"|": "\n", "*": MASK, "?": FORMER})
     diff = without_former_secrets({"before": before.translate(table), "after": after.translate(table)})
     assert diff["before"] == shown.translate(table)

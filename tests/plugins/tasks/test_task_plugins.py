@@ -68,7 +68,7 @@ def test_a_login_from_a_result_reaches_a_plugin_only_as_a_plain_name(
     assert refusal in done.out
 
 
-def test_action_plugins(project: CommandLine) -> None:
+def test_action_plugins_run_unmodified(project: CommandLine) -> None:
     passes(project, "actions.yml", "idioms.yml", *LOCAL)
 
 
@@ -87,14 +87,14 @@ def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
     assert "snippet printed: chatter" in done.out + done.err
 
 
-def test_connection_plugins(project: CommandLine) -> None:
+def test_a_connection_plugin_is_started_reset_and_closed(project: CommandLine) -> None:
     project.write({"hosts": "".join(f"{name} ansible_connection={name}\n" for name in ("plain", "piped", "kept"))})
     passes(project, "connections.yml", "-i", "hosts")
     assert (project.root / "started").read_text() == "xx"  # one Runner before the reset, one after it
     assert {path.name for path in project.root.glob("was_*")} == {"was_reset", "was_closed"}
 
 
-def test_become_plugins(project: CommandLine) -> None:
+def test_a_become_plugin_works_and_hides_its_password(project: CommandLine) -> None:
     done = passes(project, "become.yml", "-vvv")
     assert "sesame" not in done.out + done.err
 

@@ -126,7 +126,7 @@ def attributes(rows: Iterable[tuple[int, bytes]]) -> bytes:
 
 
 @pytest.mark.parametrize("path", HOSTS, ids=lambda path: path.stem)
-def test_recorded_host(tmp_path: Path, path: Path) -> None:
+def test_a_recorded_host_gives_its_facts(tmp_path: Path, path: Path) -> None:
     host = yaml.safe_load(path.read_text())
     warnings: list[str] = []
     request = collect.Request(["all"], [], 5, "/etc/ansible/facts.d", warnings.append)
@@ -158,7 +158,7 @@ def test_all_facts_of_a_whole_host(tmp_path: Path, path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", GUESTS)
-def test_virtualization(tmp_path: Path, name: str) -> None:
+def test_each_kind_of_guest_is_recognized(tmp_path: Path, name: str) -> None:
     found = virtual.collect(recorded(tmp_path, GUESTS[name]))
     shown = {
         key[len("virtualization_") :]: sorted(value) if isinstance(value, list) else value

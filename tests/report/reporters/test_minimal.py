@@ -35,7 +35,7 @@ def result(value: dict[str, Any], **more: Any) -> TaskResult:
         ),
     ],
 )
-def test_adhoc_commands(given: dict[str, Any], expected: str) -> None:
+def test_a_command_is_shown_as_its_output(given: dict[str, Any], expected: str) -> None:
     out: list[str] = []
     Announcer(MinimalReporter(Output(out.append, out.append))).host_ended(
         result(given), action="ansible.builtin.command"
@@ -43,7 +43,7 @@ def test_adhoc_commands(given: dict[str, Any], expected: str) -> None:
     assert "".join(out) == expected
 
 
-def test_adhoc_modules() -> None:
+def test_a_module_is_shown_as_its_result() -> None:
     out: list[str] = []
     adhoc = Announcer(MinimalReporter(Output(out.append, out.append)))
     adhoc.host_ended(result({"ping": "pong", "changed": False}), action="ansible.builtin.ping")

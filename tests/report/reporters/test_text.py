@@ -71,7 +71,7 @@ def result(value: dict[str, Any], **more: Any) -> TaskResult:
         pytest.param(result({}, includes=(IncludeCall(args={}),)), "ansible.builtin.include_tasks", "", id="includes are told by their file"),
     ],
 )  # fmt: skip
-def test_host_lines(given: TaskResult, action: str, expected: str) -> None:
+def test_each_status_of_a_host_has_its_line(given: TaskResult, action: str, expected: str) -> None:
     text, out, _ = started()
     text.host_ended(given, action=action)
     assert "".join(out) == expected
@@ -112,7 +112,7 @@ def test_verbose_runs_show_why_something_was_skipped(given: TaskResult, action: 
         ),
     ],
 )
-def test_item_lines(item: dict[str, Any], expected: str) -> None:
+def test_each_status_of_an_item_has_its_line(item: dict[str, Any], expected: str) -> None:
     text, out, _ = started()
     text.item_ended(ItemResult(host="h1", task_id=1, result=item), action="ansible.builtin.copy")
     assert "".join(out) == expected

@@ -206,7 +206,9 @@ ROWS = [
 
 
 @pytest.mark.parametrize(("tasks", "expected"), ROWS, ids=[tasks for tasks, _ in ROWS])
-def test_tasks(tmp_path: Path, tasks: str, expected: list[str]) -> None:
+def test_harmless_tasks_get_no_diagnostic_but_for_a_decimal_mode(
+    tmp_path: Path, tasks: str, expected: list[str]
+) -> None:
     (tmp_path / "library").mkdir()
     (tmp_path / "library" / "foreign.py").write_text("from ansible.module_utils.basic import AnsibleModule\n")
     assert heads(tmp_path, tasks) == (

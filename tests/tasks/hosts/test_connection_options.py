@@ -90,7 +90,9 @@ def test_each_level_beats_the_one_before(bench: Bench, level: int) -> None:
         ({"ansible_connection": "ssh", "ansible_paramiko_proxy_command": "nc %h %p"}, "ssh_extra_args", ""),
     ],
 )
-def test_connection(bench: Bench, given: dict[str, Any], field: str, expected: Any) -> None:
+def test_connection_options_have_their_precedence(
+    bench: Bench, given: dict[str, Any], field: str, expected: Any
+) -> None:
     assert getattr(read(bench, **given).connection, field) == expected
 
 
@@ -168,7 +170,9 @@ def test_ssh_replaces_paramiko_and_reads_its_variables(
         ),
     ],
 )
-def test_become(bench: Bench, given: dict[str, Any], expected: BecomeOptions | None) -> None:
+def test_become_options_have_their_precedence(
+    bench: Bench, given: dict[str, Any], expected: BecomeOptions | None
+) -> None:
     assert read(bench, **given).become == expected
 
 
@@ -178,7 +182,7 @@ def test_become(bench: Bench, given: dict[str, Any], expected: BecomeOptions | N
      ({"environ": {"ANSIBLE_PYTHON_INTERPRETER": "/s"}}, "/s"),
      ({"environ": {"ANSIBLE_PYTHON_INTERPRETER": "/s"}, "ansible_python_interpreter": Trusted("{{ omit }}")}, None)],
 )  # fmt: skip
-def test_interpreter(bench: Bench, given: dict[str, Any], expected: str | None) -> None:
+def test_the_interpreter_has_its_precedence(bench: Bench, given: dict[str, Any], expected: str | None) -> None:
     assert read(bench, **given).interpreter == expected
 
 

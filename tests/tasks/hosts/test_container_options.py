@@ -142,7 +142,7 @@ WORDS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("kind", "variables", "words"), WORDS)
-def test_command_lines(
+def test_each_engine_gets_its_command_line(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str, variables: dict[str, Any], words: str
 ) -> None:
     """The arguments are the expected ones, and a program that requires exactly those runs a task."""
@@ -260,7 +260,7 @@ def test_a_container_that_stops_between_tasks_is_unreachable_from_then_on(
         pytest.param({"ansible_user": "var", "ansible_docker_user": "own"}, "own", id="the engine's variable"),
     ],
 )
-def test_the_user(bench: Bench, level: dict[str, Any], user: str) -> None:
+def test_the_user_is_taken_from_each_level(bench: Bench, level: dict[str, Any], user: str) -> None:
     assert read(bench, ansible_connection="docker", **level).connection.user == user
 
 

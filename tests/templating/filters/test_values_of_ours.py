@@ -79,7 +79,7 @@ def test_vault_round_trip() -> None:
     (SEALED, True), (Secret("x", literal=True), True), (Secret("of a whole file"), False),
     (str(SEALED), False), ("x", False), (None, False),
 ])  # fmt: skip
-def test_vault_encrypted(value: Any, *, expected: bool) -> None:
+def test_vault_encrypted_recognizes_vault_values(value: Any, *, expected: bool) -> None:
     assert vault_encrypted(value) is expected
 
 

@@ -42,7 +42,7 @@ def rows() -> list[Any]:
 
 
 @pytest.mark.parametrize(("expression", "outcome", "variables"), rows())
-def test_lookup(expression: str, outcome: dict[str, Any], variables: dict[str, Any]) -> None:
+def test_a_lookup_gives_what_core_gave(expression: str, outcome: dict[str, Any], variables: dict[str, Any]) -> None:
     expected = OURS[expression]["ours"] if expression in OURS else outcome
     templar = make_templar(variables)
     if "error" in expected:

@@ -56,7 +56,7 @@ def test_what_core_wrote_is_read(call: LookupCall, tmp_path: Path) -> None:
     ("abc salt=xy ident=2a\n", StoredPassword("abc", "xy", "2a")),
     ("odd salt=x y", StoredPassword("odd salt=x y")),
 ])  # fmt: skip
-def test_lines(line: str, kept: StoredPassword) -> None:
+def test_a_stored_line_is_parsed(line: str, kept: StoredPassword) -> None:
     assert StoredPassword.parse(line) == kept
 
 

@@ -20,7 +20,7 @@ ROLE, PLAYS = "/r/web", "/p"
     ("files", "/etc/x", ["/etc/x"]),
     ("", "a", ["/r/web/a", "/r/web/tasks/a", "/p/a"]),
 ])  # fmt: skip
-def test_candidates(subdir: str, name: str, expected: list[str]) -> None:
+def test_directories_are_searched_in_order(subdir: str, name: str, expected: list[str]) -> None:
     assert list(candidates([ROLE, f"{ROLE}/tasks", PLAYS], PLAYS, subdir, name)) == expected
 
 

@@ -109,7 +109,7 @@ def test_redirects_can_be_turned_off(server: str) -> None:
         url([f"http://{server}/moved"], make_call(), follow_redirects="maybe")
 
 
-def test_passwords(server: str, tmp_path: Path) -> None:
+def test_a_password_is_sent_as_basic_authentication(server: str, tmp_path: Path) -> None:
     with pytest.raises(LookupFailed, match="401"):
         url([f"http://{server}/private"], make_call())
     assert url([f"http://{server}/private"], make_call(), username="me", password="secret")
@@ -150,7 +150,7 @@ def test_options_from_variables_environment_and_ini(
     )
 
 
-def test_unix_sockets(tmp_path: Path) -> None:
+def test_a_url_is_read_through_a_unix_socket(tmp_path: Path) -> None:
     path = tmp_path / "s"
     for _ in running(UnixServer(str(path), Handler)):
         assert url(["http://anything/plain"], make_call(), unix_socket=str(path)) == ["one", "two"]

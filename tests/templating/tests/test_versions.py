@@ -24,7 +24,7 @@ ORDERED = {
 @pytest.mark.parametrize(("kind", "older", "newer"), [
     (kind, *pair) for kind, versions in ORDERED.items() for pair in combinations(versions, 2)
 ])  # fmt: skip
-def test_order(kind: str, older: str, newer: str) -> None:
+def test_versions_are_ordered_as_their_standard_says(kind: str, older: str, newer: str) -> None:
     assert version(older, newer, "<", version_type=kind)
     assert version(newer, older, "gt", version_type=kind)
     assert not version(older, newer, "==", version_type=kind)

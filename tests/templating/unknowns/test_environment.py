@@ -68,7 +68,7 @@ TEMPLAR = Templar(
         ("[r, r] | map(attribute='changed') | list", [True, True]),
     ],
 )
-def test_expression(expression: str, expected: Any) -> None:
+def test_an_expression_is_unknown_only_where_it_must_be(expression: str, expected: Any) -> None:
     assert to_stored(TEMPLAR.evaluate(expression)) == expected
 
 

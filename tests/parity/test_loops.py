@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.parity, needs_oracle]
 
 
-def test_loops(tmp_path: Path) -> None:
+def test_repeated_null_and_skipped_items_behave_as_in_core(tmp_path: Path) -> None:
     says = {"debug": {"msg": "{{ item }}"}}
     tasks: list[Any] = [
         {"include_tasks": "inc.yml", "loop": ["b", "a", "b"]},

@@ -1,0 +1,63 @@
+"""apt and apt_repository, with small programs in the place of apt-get and dpkg."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from standins import program
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from conftest import RunModule
+
+
+def test_apt_without_a_request_only_warns(module: RunModule, programs: Path) -> None:
+    program(programs, "apt-get", "exit 1")
+    result = module("apt")
+    assert (result["changed"], result["cache_updated"], "nothing to do" in result["warnings"][0]) == (
+        False,
+        False,
+        True,
+    )
+
+
+@pytest.mark.parametrize(
+    ("args", "action"),
+    [
+        ({"name": "demo=1.0", "state": "absent"}, ""),
+        ({"name": "demo=2*", "state": "absent"}, "remove demo"),
+        ({"name": "demo=1.0", "state": "absent", "purge": True}, "--purge remove demo"),
+        ({"name": "other", "state": "absent", "autoremove": True}, ""),
+        ({"name": "demo", "state": "absent", "autoremove": True}, "--auto-remove remove demo"),
+        ({"name": "demo", "autoremove": True}, ""),
+    ],
+)
+def test_what_apt_removes(module: RunModule, programs: Path, args: dict[str, Any], action: str) -> None:
+    program(programs, "dpkg-query", r"printf 'demo\tall\t2.0\tinstalled\n'")
+    program(programs, "apt-get", 'printf %s "$*"')
+    program(programs, "apt-mark", "")
+    result = module("apt", **args)
+    assert (result["changed"], result.get("stdout", "").rpartition("confold ")[2]) == (bool(action), action)
+
+
+@pytest.mark.parametrize(("lines", "mode"), [(["deb a b"], 0o644), (["# deb a b", "deb c d"], 0o600)])
+def test_only_an_added_source_sets_the_mode(load: Any, tmp_path: Path, lines: list[str], mode: int) -> None:
+    path = tmp_path / "a.list"
+    path.write_text("# deb a b\n")
+    path.chmod(0o644)
+    load("apt_repository").write_changes(SimpleNamespace(args={"mode": "0600"}), {str(path): lines}, {})
+    assert (path.read_text().splitlines(), path.stat().st_mode & 0o777) == (lines, mode)
+
+
+def test_a_commented_source_is_enabled(load: Any) -> None:
+    lines = {"a.list": ["# c", "# deb file:/p stable main # note"]}
+    changes = load("apt_repository").compute_changes(lines, "deb file:/p stable main", "b.list", "present")
+    assert changes == {"a.list": ["# c", "deb file:/p stable main # note"]}
+
+
+def test_a_new_source_loses_its_comment(load: Any) -> None:
+    changes = load("apt_repository").compute_changes({}, "deb file:/p stable main # mine", "b.list", "present")
+    assert changes == {"b.list": ["deb file:/p stable main"]}

@@ -1,0 +1,83 @@
+"""copy on the host: owners, modes, links and result keys."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING
+
+import pytest
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from conftest import RunModule
+
+
+@pytest.mark.parametrize(("src", "dest"), [("tree", "t"), ("tree/", "t/tree")])
+def test_without_force_a_remote_tree_leaves_a_directory_alone(
+    module: RunModule, tmp_path: Path, src: str, dest: str
+) -> None:
+    (tmp_path / "tree").mkdir()
+    (tmp_path / "tree/a").touch()
+    (tmp_path / "t/tree").mkdir(parents=True)
+    result = module("copy", src=f"{tmp_path}/{src}", dest=tmp_path / dest, remote_src=True, force=False)
+    assert (result["changed"], list((tmp_path / "t/tree").iterdir())) == (False, [])
+
+
+def test_without_force_a_remote_file_replaces_a_broken_link(module: RunModule, tmp_path: Path) -> None:
+    (tmp_path / "a").write_text("a")
+    (tmp_path / "t").symlink_to("nowhere")
+    assert module("copy", src=tmp_path / "a", dest=tmp_path / "t", remote_src=True, force=False)["changed"]
+    assert ((tmp_path / "t").is_symlink(), (tmp_path / "t").read_text()) == (False, "a")
+
+
+@pytest.mark.parametrize(
+    ("old", "args", "mode", "warns"),
+    [
+        ("old", {}, 0o640, True),
+        ("old", {"mode": "g+w"}, 0o660, False),
+        ("new", {}, 0o755, False),
+        (None, {}, 0o644, False),
+    ],
+)
+def test_the_mode_of_a_file_from_the_host(
+    module: RunModule, tmp_path: Path, old: str | None, args: dict[str, str], mode: int, *, warns: bool
+) -> None:
+    (tmp_path / "a").write_text("new")
+    (tmp_path / "a").chmod(0o640)
+    if old:
+        (tmp_path / "t").write_text(old)
+        (tmp_path / "t").chmod(0o755)
+    result = module("copy", src=tmp_path / "a", dest=tmp_path / "t", remote_src=True, **args)
+    assert ((tmp_path / "t").stat().st_mode & 0o777, "not keep its mode" in str(result.get("warnings"))) == (
+        mode,
+        warns,
+    )
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
+def test_the_owners_of_copies_on_the_host(module: RunModule, tmp_path: Path) -> None:
+    for name in "a/f", "t/sub/mine":
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(name)
+    mine, args = tmp_path / "t/sub/mine", {"src": f"{tmp_path}/a/", "dest": tmp_path / "t", "remote_src": True}
+    assert [module("copy", owner="1", **args)["changed"] for _ in range(2)] == [True, False]
+    assert mine.stat().st_uid == 1
+    os.chown(tmp_path / "a/f", 2, 2)
+    (tmp_path / "a/f").chmod(0o4755)
+    module("copy", src=tmp_path / "a/f", dest=mine, remote_src=True)
+    assert (mine.stat().st_uid, mine.stat().st_mode & 0o7777) == (0, 0o755)
+
+
+def test_an_unmet_checksum_writes_nothing(module: RunModule, tmp_path: Path) -> None:
+    result = module("copy", content="a", dest=f"{tmp_path}/n/", _name="t", _unmet_checksum="00")
+    assert (result["failed"], result["expected_checksum"], list(tmp_path.iterdir())) == (True, "00", [])
+
+
+def test_result_keys_of_copy(module: RunModule, link: Path) -> None:
+    real = link.with_name("real")
+    assert module("copy", src=link, dest=real, remote_src=True, force=False)["size"] == 4
+    assert module("copy", src=link, dest=real, remote_src=True, checksum="00")["expected_checksum"] == "00"
+    assert "would be created" in module("copy", src=link, dest=f"{real}s/", remote_src=True, check=True)["msg"]
+    rejected = module("copy", content="new", dest=real, validate="false %s", diff=True)
+    assert (rejected["failed"], rejected["diff"][0]["after"]) == (True, "new")

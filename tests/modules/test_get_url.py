@@ -1,0 +1,33 @@
+"""get_url: checksums, links at the destination, and result keys."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import TYPE_CHECKING
+
+import pytest
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from conftest import RunModule
+
+
+def test_a_checksum_file_needs_tmp_dest(module: RunModule, tmp_path: Path) -> None:
+    (tmp_path / "t").touch()
+    (tmp_path / "sum").write_text(hashlib.sha256().hexdigest())
+    args = {"url": f"file://{tmp_path}/t", "dest": tmp_path / "t", "checksum": f"sha256:file://{tmp_path}/sum"}
+    assert module("get_url", tmp_dest=tmp_path, **args)["msg"] == "file already exists"
+    assert "is not a directory" in module("get_url", tmp_dest=tmp_path / "none", **args)["msg"]
+
+
+@pytest.mark.parametrize("name", ["get_url", "uri"])
+def test_a_download_replaces_a_link(module: RunModule, link: Path, site: str, name: str) -> None:
+    assert module(name, url=f"{site}/list", dest=link)["changed"]
+    assert (link.is_symlink(), link.read_text(), link.with_name("real").read_text()) == (False, "[1, null]", "old\n")
+
+
+def test_result_keys_of_get_url(module: RunModule, tmp_path: Path, site: str) -> None:
+    assert module("get_url", url=f"{site}/list", dest=tmp_path / "t")["src"] == f"{site}/list"
+    failure = module("get_url", url="http://127.0.0.1:1/", dest=tmp_path / "t")
+    assert (failure["failed"], failure["size"], "refused" in failure["response"]) == (True, 9, True)
