@@ -64,7 +64,7 @@ class Project:
     def __init__(self, request: RunRequest, caller: Caller, earlier: Project | None = None) -> None:
         self.request, self.caller = request, caller
         environ = dict(os.environ) if inputs.view().is_live else inputs.environ()  # a dict is faster to query
-        self.settings: Settings = load_settings(environ, inputs.getcwd())
+        self.settings: Settings = caller.settings or load_settings(environ, inputs.getcwd())
         if not inputs.view().is_live:
             self.settings = _with_current_filters(self.settings)
         limits.install(self.settings)

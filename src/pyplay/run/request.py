@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.config.settings import Settings
     from pyplay.contract.events import Reporter
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.zygote import Zygote
@@ -106,6 +107,8 @@ class Caller:
         zygote: The process that will fork the workers, if it is already running.
         live: The output of commands is shown while they run.
         reporters: They get the events of the run, besides the reporters that the settings select.
+        settings: The settings to use instead of those of the environment and the configuration file.
+        on_start: Called with the id of the run before its first task.
     """
 
     core_form: bool = False
@@ -113,3 +116,5 @@ class Caller:
     warnings: Sequence[Diagnostic] = ()
     zygote: Zygote | None = None
     reporters: Sequence[Reporter] = ()
+    settings: Settings | None = None
+    on_start: Callable[[str], None] | None = None

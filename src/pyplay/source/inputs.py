@@ -178,6 +178,16 @@ def environ() -> Mapping[str, str]:
     return _view.environ()
 
 
+variables_read: set[str] = set()
+"""The names that were passed to `getenv`. In the controller, this includes those that the workers have reported."""
+
+
+def getenv(name: str, default: Any) -> Any:
+    """Return an environment variable that the playbook asks for, and note that the run depends on it."""
+    variables_read.add(str.__str__(name))
+    return _view.environ().get(name, default)
+
+
 def getcwd() -> str:
     """Return the working directory."""
     return _view.getcwd()

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.errors import HostUnreachable
     from pyplay.playbook.model import Play, Task
     from pyplay.source.vault import VaultSecrets
+    from pyplay.shipping.call_status import CallStatus
     from pyplay.tasks.background import Background
     from pyplay.tasks.evaluate import Evaluator
     from pyplay.tasks.gate import Gate
@@ -63,6 +64,7 @@ class RemoteRequest:
         lost: If an earlier item found the target unreachable, its error. The target is then not tried again.
         named_by_data: Whether the module's name was rendered from a fact or a result.
         unexpected_facts: Collects the returned facts that are mentioned neither in the module's code nor in the task.
+        sent: Collects the status of each call and command that is handed to the host.
     """
 
     owner: str
@@ -79,6 +81,7 @@ class RemoteRequest:
     lost: HostUnreachable | None = None
     named_by_data: bool = False
     unexpected_facts: set[str] = field(default_factory=set[str])
+    sent: list[CallStatus] = field(default_factory=list["CallStatus"])
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

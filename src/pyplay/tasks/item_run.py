@@ -57,6 +57,7 @@ if TYPE_CHECKING:
     from pyplay.config.settings import Settings
     from pyplay.contract.messages import JobState
     from pyplay.playbook.model import Play, Task
+    from pyplay.shipping.call_status import CallStatus
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.gate import Gate
@@ -80,6 +81,7 @@ class ItemOutcome:
     ignore_errors: bool = False
     ignore_unreachable: bool = False
     halts: bool = False  # the failure stops the host, with no rescue, always or handlers
+    was_cut_off: bool = False  # a lost connection, a lost Runner or the timeout has ended the item
     was_reported: bool = False  # a stopped run has finished and reported the item
     attachments: Any = None  # what the mode has recorded about the item
     replaced_result: dict[str, Any] | None = None  # the action's own result, if an error in `until` replaced it
@@ -152,6 +154,7 @@ class ItemRun:
         arguments: The rendered arguments, which are the same for all attempts. None before the first attempt.
         overrides: Variables that a mode puts above all others.
         facts_owner: The host that gets the item's facts.
+        sent: The status of each call and command that the current attempt has handed to the host.
         unexpected_facts: The facts of the last attempt that neither the module's code nor the task mentions.
     """
 
@@ -178,6 +181,7 @@ class ItemRun:
         self.arguments: Mapping[str, Any] | None = None
         self.overrides: Mapping[str, Any] | None = None
         self.facts_owner, self._parts = host, NO_PARTS
+        self.sent: list[CallStatus] = []
 
     async def run(self, parts: ItemParts = NO_PARTS) -> ItemOutcome:
         """Run the item with the `parts` of a mode. Errors are returned in the result; only cancellation is raised."""
@@ -390,6 +394,7 @@ class ItemRun:
 
         Return its result, and whether the result is final, meaning that `until` must not retry.
         """
+        self.sent.clear()
         limit = await self._timeout()
         if limit is None:
             return await self.call_catching_errors()
@@ -400,6 +405,7 @@ class ItemRun:
         except TimeoutError:
             if not deadline.expired():
                 raise
+            self.outcome.was_cut_off = True
             return outcome.failure(
                 f"Task failed: Timed out after {limit:g} second(s).", timedout={"period": limit}
             ), True
@@ -423,8 +429,10 @@ class ItemRun:
             return result, isinstance(error, ActionRefused)
         except HostUnreachable as error:
             self.loop_state.lost[self.target] = error
+            self.outcome.was_cut_off = True
             return self._unreachable_result(error), True
         except (BecomeError, RunnerError) as error:
+            self.outcome.was_cut_off = isinstance(error, RunnerError)
             return outcome.failure(f"Task failed: {error}"), True
 
     @property
@@ -471,6 +479,7 @@ class ItemRun:
                 lost=self.loop_state.lost.get(self.target),
                 named_by_data=self._named_by_data,
                 unexpected_facts=self.unexpected_facts,
+                sent=self.sent,
             )
         )
         if may_have_unknown_become(task, context.options, context.settings):

@@ -21,6 +21,7 @@ from pyplay.contract.hints import add_become_hint
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import PlaybookError, PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.quota import cost_of
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
@@ -66,7 +67,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
-    from pyplay.shipping.call_status import CallStatus
     from pyplay.shipping.client import RunnerClient
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
@@ -194,6 +194,7 @@ class TaskRemote:
             terms=terms,
             quota=self._context.quota_of(self._request.owner),
         )
+        self._request.sent.append(call.status)
         try:
             with (
                 self._access.calls.tracking(self._request.owner, self._request.task.id, call.status),
@@ -361,6 +362,7 @@ class TaskRemote:
         self._check_lost()
         connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
+        self._request.sent.append(CallStatus(CallState.SENT))
         marker, live = f"PYPLAY-{secrets.token_hex(8)}", self._live_output()
         shell = executable or named_shell(destination)
         family = destination.connection.shell_type if shell is None else "sh"

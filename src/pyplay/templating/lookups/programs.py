@@ -27,7 +27,7 @@ def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -
     values: list[Any] = []
     for term in as_terms(terms):
         name = text(term, "env", "a name").strip()
-        value: Any = inputs.environ().get(name, default)
+        value: Any = inputs.getenv(name, default)
         # the default is `undef()`, so describe what is missing
         if type(value) is Undefined and not getattr(value, "_undefined_name", None):
             value = Undefined(f"the environment variable '{name}' is not set")
