@@ -7,6 +7,7 @@ HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
 """Replaces a value that is exactly a secret."""
 MASK = "********"
 """Replaces a secret inside a longer text."""
+_MAX_AUTHORITY = 8192  # characters; some tokens have thousands
 
 
 def texts_in(value: object) -> list:
@@ -20,6 +21,24 @@ def texts_in(value: object) -> list:
     if value is None or isinstance(value, bool) or hasattr(value, "isoformat"):
         return []
     return [str(value)]
+
+
+def logins_in(text: str) -> list:
+    """Return the `user:password` or `user` of each URL in `text` that has one. The work is linear."""
+    logins = []
+    for rest in text.split("://")[1:] if "@" in text else ():
+        authority = ("/" + rest[:_MAX_AUTHORITY].partition("/")[0]).split()[0][1:]
+        logins.append(authority.rpartition("@")[0])
+    return [login for login in logins if login]
+
+
+def mask_logins(text: str) -> str:
+    """Return `text` with the user and the password of each URL masked, in the form that Ansible uses."""
+    first, *urls = text.split("://")
+    for index, rest in enumerate(urls):
+        for login in logins_in("://" + rest):
+            urls[index] = ("****:****" if ":" in login else "****") + rest[len(login) :]
+    return "://".join([first, *urls])
 
 
 def longest_first(secrets: object) -> list:

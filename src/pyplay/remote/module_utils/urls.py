@@ -4,6 +4,7 @@ import base64
 import gzip
 import http.client
 import os
+import re
 import socket
 import ssl
 import tempfile
@@ -17,6 +18,11 @@ MAX_BODY_BYTES = 1 << 27
 """The most bytes of a response to hold in memory. A module may run on the controller and ask an untrusted host."""
 TOO_LARGE = "the response has more than %d MiB" % (MAX_BODY_BYTES >> 20)
 _BLOCK_BYTES = 1 << 18
+_PORTS = {"http": 80, "https": 443}
+# Besides the standard headers, these match those of APIs, such as PRIVATE-TOKEN, X-Api-Key and X-JFrog-Art-Api.
+_CREDENTIAL_HEADER = re.compile(
+    r"auth|cookie|token|secret|passw|(?:api|access|subscription)[-_]?key|-api$", re.IGNORECASE
+)
 
 
 class RequestFailed(Exception):
@@ -96,7 +102,13 @@ class Request:
 
 
 def request_of(args: dict, url: object = None, headers: object = None, **more: object) -> Request:
-    """Return the request that the options of `get_url` or `uri` describe. `more` is passed on to `Request`."""
+    """Return the request that the options of `get_url` or `uri` describe. `more` is passed on to `Request`.
+
+    If `url` replaces the option of that name, it gets the task's credentials only if it has the same origin.
+    """
+    if url and not may_share_credentials(args["url"], url):
+        args = dict(args, url_username=None, url_password=None)
+        headers = {name: value for name, value in (headers or {}).items() if not _CREDENTIAL_HEADER.search(name)}
     return Request(
         url or args["url"],
         headers=headers,
@@ -115,6 +127,39 @@ def request_of(args: dict, url: object = None, headers: object = None, **more: o
         decompress=args["decompress"],
         **more,
     )
+
+
+def drop_credentials(redirected: urllib.request.Request, source: str) -> None:
+    """Remove the credentials from a request to which the URL `source` has redirected, if it has another origin."""
+    if not may_share_credentials(source, redirected.full_url):
+        for name in list(redirected.headers):
+            if _CREDENTIAL_HEADER.search(name):
+                redirected.remove_header(name)
+
+
+def may_share_credentials(source: str, target: str) -> bool:
+    """Whether two URLs have the same scheme, host and port, or `target` only moves from port 80 to TLS on 443."""
+    try:
+        old, new = (
+            (parts.hostname, parts.scheme, parts.port or _PORTS.get(parts.scheme))
+            for parts in map(urllib.parse.urlsplit, (source, target))
+        )
+    except ValueError:
+        return False
+    return old == new or (old[0] == new[0] and old[1:] + new[1:] == ("http", 80, "https", 443))
+
+
+class OriginPasswords(urllib.request.HTTPPasswordMgr):
+    """Answers the challenges of one origin. urllib's own managers would not answer below another path."""
+
+    def __init__(self, url: str, user: str, password: str) -> None:
+        """Store the credentials that were given for `url`."""
+        super().__init__()
+        self.url, self.credentials = url, (user, password)
+
+    def find_user_password(self, realm: object, authuri: str) -> tuple:  # noqa: ARG002  # urllib's signature
+        """Return the user and the password for the URL `authuri`, or two Nones."""
+        return self.credentials if may_share_credentials(self.url, authuri) else (None, None)
 
 
 class _Redirects(urllib.request.HTTPRedirectHandler):
@@ -147,8 +192,7 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
             unverifiable=True,
             method=method,
         )
-        if urllib.parse.urlsplit(url).hostname != urllib.parse.urlsplit(request.full_url).hostname:
-            new.remove_header("Authorization")
+        drop_credentials(new, request.full_url)
         # urllib would read the redirect's body, which may be endless. It stays open, for the error of a redirect loop.
         fp.read = lambda *_: b""
         return new
@@ -221,8 +265,7 @@ def open_url(request: Request) -> object:
             pair = ("%s:%s" % credentials).encode("utf-8")
             headers.setdefault("Authorization", "Basic " + base64.b64encode(pair).decode("ascii"))
         else:
-            manager = urllib.request.HTTPPasswordMgrWithDefaultRealm()
-            manager.add_password(None, request.url, *credentials)
+            manager = OriginPasswords(request.url, *credentials)
             handlers.append(urllib.request.HTTPBasicAuthHandler(manager))
             handlers.append(urllib.request.HTTPDigestAuthHandler(manager))
     for name, value in headers.items():

@@ -13,6 +13,8 @@ from dataclasses import field
 from typing import IO, TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit, urlunsplit
 
+from pyplay.remote.module_utils.no_log import mask_logins
+from pyplay.remote.module_utils.urls import OriginPasswords, drop_credentials
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.lookups.base import LookupFailed
@@ -77,7 +79,10 @@ def fetch(url: str, options: Request) -> bytes:
 
 
 def _certificate_help(reason: object) -> str:
-    return "set ca_path to the CA certificate to trust" if isinstance(reason, ssl.SSLCertVerificationError) else ""
+    if not isinstance(reason, ssl.SSLCertVerificationError):
+        return ""
+    is_expired = "expired" in reason.verify_message
+    return "renew the certificate, or check the clock" if is_expired else "set ca_path to the CA certificate to trust"
 
 
 def _credentials(url: str, options: Request) -> tuple[str, str | None, str]:
@@ -89,7 +94,7 @@ def _credentials(url: str, options: Request) -> tuple[str, str | None, str]:
         parts = urlsplit(url)
         host = parts.hostname or ""
     except ValueError as error:
-        raise LookupFailed(f"lookup 'url': {url!r} is not a valid URL: {error}") from error
+        raise LookupFailed(f"lookup 'url': {mask_logins(url)!r} is not a valid URL: {error}") from error
     if not parts.scheme:
         raise LookupFailed(f"lookup 'url': {url!r} is not a valid URL", help="start it with https://")
     clean_url = urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
@@ -131,8 +136,7 @@ def _opener(url: str, user: str | None, password: str, options: Request) -> urll
     if options.unix_socket:
         handlers.append(_UnixHandler(options.unix_socket))
     if user is not None and not options.force_basic_auth:
-        manager = urllib.request.HTTPPasswordMgrWithDefaultRealm()
-        manager.add_password(None, url, user, password)
+        manager = OriginPasswords(url, user, password)
         handlers += [urllib.request.HTTPBasicAuthHandler(manager), urllib.request.HTTPDigestAuthHandler(manager)]
     return urllib.request.build_opener(*handlers)
 
@@ -167,7 +171,10 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
         if self.follow == "none":
             return None
         fp.close()  # urllib would read the redirect's body, which may be endless
-        return super().redirect_request(req, fp, code, msg, headers, newurl)
+        redirected = super().redirect_request(req, fp, code, msg, headers, newurl)
+        if redirected is not None:
+            drop_credentials(redirected, req.full_url)
+        return redirected
 
 
 class _UnixConnection(http.client.HTTPConnection):
