@@ -21,9 +21,9 @@ from pyplay.startup.portable import allow_enough_open_files, path_of_descriptor,
 
 SIMULATION = Path(__file__).with_name("without_linux")
 DEMO = Path(__file__).parents[2] / "examples/demo.py"
-# The Runner starts as `python -I -S -c PROGRAM MARKER`, which would not read sitecustomize.
+# The Runner starts as `python -I -S -Xutf8 -c PROGRAM MARKER`, which would not read sitecustomize.
 HOST_PYTHON = f"""#!/bin/sh
-exec {sys.executable} -I -S -c "__import__('sys').path.append('{SIMULATION}'); import sitecustomize; $4" "$5"
+exec {sys.executable} -I -S -c "__import__('sys').path.append('{SIMULATION}'); import sitecustomize; $5" "$6"
 """
 
 

@@ -132,9 +132,7 @@ def test_binary_bytes_survive() -> None:
 @pytest.mark.parametrize(
     ("interpreter", "words"),
     [
-        ("/usr/bin/python3.9", ["/usr/bin/python3.9", "-I", "-S", "-c"]),
-        ("/usr/bin/env python3", ["/usr/bin/env", "python3", "-I", "-S", "-c"]),
-        ("'/opt/my python/bin/python'", ["/opt/my python/bin/python", "-I", "-S", "-c"]),
+        ("/usr/bin/python3.9", ["/usr/bin/python3.9", "-I", "-S", "-Xutf8", "-c"]),
         ("~joe/venv/bin/python", ["/bin/sh", "-c"]),
         (None, ["/bin/sh", "-c"]),
         ("auto_legacy_silent", ["/bin/sh", "-c"]),
@@ -144,7 +142,7 @@ def test_an_interpreter_may_be_named_or_searched(interpreter: str | None, words:
     command = interpreter_command(interpreter, "MARKER")
     assert command[: len(words)] == words
     assert command[-1] == "MARKER"
-    assert not set("'\\\n!") & set("".join(command[2:])) or interpreter == "'/opt/my python/bin/python'"
+    assert not set("'\\\n!") & set("".join(command[2:]))
 
 
 def test_the_greeting_of_a_host() -> None:

@@ -273,7 +273,7 @@ def run_program(call, module, sources, pipes):
     if module.style in ("pyplay", "python"):
         path = os.path.join(call.folder, "module.pyz")
         write_zip(path, module, sources)
-        command = [sys.executable, path]
+        command = [sys.executable, "-Xutf8", path]
         if 3 in pipes:
             os.environ["PYPLAY_CHANNEL"] = "%d,%d" % (pipes[4][0], pipes[3][1])
             os.set_inheritable(pipes[4][0], True)  # noqa: FBT003  # the library's signature
@@ -312,7 +312,7 @@ def interpreter_argv(name, source, interpreters):
         argv = argv[1].replace("-S ", "", 1).split()
     override = interpreters.get(os.path.basename(argv[0]))
     if override:
-        return override.split() + argv[1:]
+        return ([override] if os.path.isfile(override) else override.split()) + argv[1:]
     if os.path.basename(argv[0]).startswith("python"):
         return [sys.executable] + argv[1:]  # noqa: RUF005
     return argv

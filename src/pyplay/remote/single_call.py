@@ -48,7 +48,7 @@ def read_frames(runner):
 def main():
     """Start the Runner with the bootstrap program that is the first line of the input."""
     bootstrap, _, data = base64.b64decode(sys.stdin.buffer.read()).partition(b"\n")
-    argv = [sys.executable, "-I", "-S", "-c", bootstrap, sys.argv[1]]
+    argv = [sys.executable, "-I", "-S", "-Xutf8", "-c", bootstrap, sys.argv[1]]
     runner = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     threading.Thread(target=send, args=(runner, data), daemon=True).start()
     for _ in range(2):  # an empty line and the greeting

@@ -30,6 +30,7 @@ CANDIDATES = (
 LAST_RESORT = "/usr/bin/python3"
 """The fallback if none of the configured candidates exists, as in ansible-core."""
 
+_FLAGS = "-I -S -Xutf8 -c"  # file names and arguments are UTF-8 under any locale
 _SHELL_SAFE = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
 AUTOMATIC = frozenset({"", "auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
 
@@ -43,7 +44,7 @@ _KILLED_BY_SIGNAL = (129, 130, 137, 143)
 # unchanged. A Runner exits with 0 or one of the signal statuses listed here. Any other status means that the candidate
 # could not start it, so the loop tries the next one.
 SEARCH = (
-    'for p in {candidates}; do command -v "$p" >/dev/null 2>&1 || continue; "$p" -I -S -c "$0" "$1"; s=$?; '
+    'for p in {candidates}; do command -v "$p" >/dev/null 2>&1 || continue; "$p" {flags} "$0" "$1"; s=$?; '
     "case $s in 0|129|130|137|143) exit $s;; esac; done; echo; "
     'echo "$1 none"; exit 127'
 )
@@ -75,19 +76,31 @@ def is_automatic(interpreter: str | None) -> bool:
 
 
 def interpreter_command(interpreter: str | None, marker: str, candidates: Sequence[str] = CANDIDATES) -> list[str]:
-    """Return the command that starts a Runner with `interpreter`, which may include arguments.
+    """Return the command that starts a Runner with `interpreter`: a path, or a program with arguments.
 
     If `interpreter` asks for discovery, the command tries `candidates` in order. Each candidate must satisfy
     `is_candidate`.
     """
     if interpreter is None or is_automatic(interpreter):
-        return ["/bin/sh", "-c", SEARCH.format(candidates=" ".join(_with_last_resort(candidates))), BOOTSTRAP, marker]
-    argv = shlex.split(interpreter)
-    if argv[0].startswith("~"):
-        home, _, rest = argv[0].partition("/")
-        line = f'exec {home}/{shlex.quote(rest)} {shlex.join(argv[1:])} -I -S -c "$0" "$1"'
-        return ["/bin/sh", "-c", line, BOOTSTRAP, marker]
-    return [*argv, "-I", "-S", "-c", BOOTSTRAP, marker]
+        search = SEARCH.format(candidates=" ".join(_with_last_resort(candidates)), flags=_FLAGS)
+        return ["/bin/sh", "-c", search, BOOTSTRAP, marker]
+    if _SHELL_SAFE.fullmatch(interpreter) and not interpreter.startswith("~"):
+        return [interpreter, *_FLAGS.split(), BOOTSTRAP, marker]
+    # Only the host can tell a path with spaces from a program with arguments.
+    path = _quoted_path(interpreter)
+    try:
+        program, *arguments = shlex.split(interpreter)
+    except ValueError:  # a lone quote, as in /Users/o'neil
+        program, arguments = interpreter, []
+    words = f"{_quoted_path(program)} {shlex.join(arguments)}"
+    line = f'test -f {path} && exec {path} {_FLAGS} "$0" "$1"; exec {words} {_FLAGS} "$0" "$1"'
+    return ["/bin/sh", "-c", line, BOOTSTRAP, marker]
+
+
+def _quoted_path(path: str) -> str:
+    """Quote `path` for a shell, but leave a leading `~` or `~user` for the shell to expand."""
+    home, _, rest = path.partition("/")
+    return f"{home}/{shlex.quote(rest)}" if re.fullmatch(r"~[\w.-]*", home) else shlex.quote(path)
 
 
 def _with_last_resort(candidates: Sequence[str]) -> list[str]:
