@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from pyplay.cli.names import interrupt_message, will_run
 from pyplay.cli.streams import open_missing
 from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.startup.portable import allow_enough_open_files, usable_cpus
+from pyplay.startup.portable import allow_enough_open_files, name_the_user, usable_cpus
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -28,6 +28,7 @@ def main(argv: Sequence[str] | None = None) -> None:
     arguments = list(sys.argv if argv is None else ["pyplay", *argv])
     open_missing()
     allow_enough_open_files()
+    name_the_user()
     zygote = None
     try:
         zygote = _start_zygote(arguments[1]) if will_run(arguments) else None

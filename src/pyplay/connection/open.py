@@ -12,6 +12,7 @@ from pyplay.connection.login.table import NeedsSsh
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.startup.fork_safety import cached_property
+from pyplay.startup.portable import name_the_user
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -57,6 +58,7 @@ class Connector:
     ) -> None:
         self._ask_host_key, self._ask_passphrase, self._report = ask_host_key, ask_passphrase, report
         self._trace = trace
+        name_the_user()  # a cluster's worker does not start through `cli`
         self._configs: SshConfigs | None = None
         self._ssh: SshTransport | None = None
         self._openssh: OpensshTransport | None = None

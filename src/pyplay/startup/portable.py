@@ -26,6 +26,24 @@ def allow_enough_open_files() -> None:
             resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
 
+def name_the_user() -> None:
+    """Set LOGNAME and HOME for a user id that has neither them nor a passwd entry, as in many containers.
+
+    `getpass.getuser` and `Path.expanduser` raise otherwise, also inside asyncssh.
+    """
+    has_name = any(map(os.environ.get, ("LOGNAME", "USER", "LNAME", "USERNAME")))
+    if has_name and "HOME" in os.environ:
+        return
+    import pwd  # noqa: PLC0415  # a login sets both
+
+    try:
+        pwd.getpwuid(os.getuid())
+    except KeyError:
+        os.environ.setdefault("HOME", "/")
+        if not has_name:
+            os.environ["LOGNAME"] = str(os.getuid())
+
+
 def possible_descriptors() -> set[int]:
     """Return numbers that include all file descriptors of this process. Some of them may not be open."""
     with suppress(OSError):

@@ -27,6 +27,7 @@ sign() { for name; do ssh-keygen -q -s ca -I me -n me "$name.pub"; done; }
 new host other_host ca other_ca ok_plain ok_agent ok_sealed ok_bound sealed agent certified only_cert stranger
 ssh-keygen -q -t rsa -b 2048 -N '' -f rsa
 sign sealed agent certified only_cert rsa
+new expired; ssh-keygen -q -s ca -I old -n me -V 20200101Z:20200102Z expired.pub
 echo "bound $(cat host.pub)" > bound_hosts
 mv agent-cert.pub apart.pub; mv sealed-cert.pub later; mv rsa-cert.pub rsa-later
 ssh-add -q ok_agent ok_sealed sealed agent rsa only_cert
@@ -211,7 +212,7 @@ def test_we_accept_the_host_keys_that_ssh_accepts(site, known, checking, client)
 def test_a_refused_login_is_made_once_and_sends_no_password(site, kind):
     async def go():
         async with site.running("IdentityFile {k}/stranger\nConnectionAttempts 3"):
-            with pytest.raises(HostUnreachable, match="login as me was refused"):
+            with pytest.raises(HostUnreachable, match="Permission denied: login as me was refused"):
                 await site.log_in(kind=kind, retries=3)
             assert (site.connections, site.passwords, site.notes) == (1, [], [])
 
@@ -238,5 +239,15 @@ def test_without_the_lists_of_algorithms_ssh_is_used(site, monkeypatch):
     async def go():
         async with site.running("IdentityFile {k}/ok_plain"):
             assert await site.log_in() == "ssh"
+
+    drive(go())
+
+
+@pytest.mark.parametrize("kind", ["ssh", "openssh"])
+def test_an_expired_certificate_is_named(site, kind):
+    async def go():
+        async with site.running("IdentityFile {k}/expired"):
+            with pytest.raises(HostUnreachable, match="the certificate 'old' expired on 2020-01-02 at 00:00 UTC"):
+                await site.log_in(kind=kind)
 
     drive(go())

@@ -8,7 +8,6 @@ Source: the man page of OpenSSH 9; deviations are noted.
 
 from __future__ import annotations
 
-import getpass
 import glob
 import hashlib
 import os
@@ -21,6 +20,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.connection.login.table import KEYWORD_ALIASES, NeedsSsh
+from pyplay.source.user import user_name
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -264,7 +264,7 @@ def matches(name: str, patterns: Sequence[str], *, exact_case: bool = False) -> 
 def _match_line_applies(block: ConfigBlock, host: str, settings: HostSettings, *, final: bool) -> bool:
     """Whether all criteria of a `Match` line hold. Raises NeedsSsh for a criterion that is not implemented."""
     values = settings.values
-    local_user = getpass.getuser()
+    local_user = user_name()
     subjects: dict[str, Callable[[], str]] = {
         "host": lambda: host_name(host, settings),
         "originalhost": lambda: host,
@@ -321,7 +321,7 @@ def expand(text: str, host: str, settings: HostSettings) -> str:
     if "%" not in text:
         return text
     values = {keyword: unquoted(value) for keyword, value in settings.values.items() if keyword in _TOKEN_KEYWORDS}
-    local_user = getpass.getuser()
+    local_user = user_name()
     name = host_name(host, settings)
     port, user, jump = values.get("port", "22"), values.get("user", local_user), values.get("proxyjump", "")
     connection_hash = hashlib.sha1(f"{socket.gethostname()}{name}{port}{user}{jump}".encode(), usedforsecurity=False)

@@ -14,7 +14,6 @@ Source: ssh(1), ssh_config(5).
 
 from __future__ import annotations
 
-import getpass
 import math
 import os
 import re
@@ -37,6 +36,7 @@ from pyplay.connection.login.config import (
 )
 from pyplay.connection.login.qos import read_class
 from pyplay.connection.login.table import NeedsSsh
+from pyplay.source.user import user_name
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -328,7 +328,7 @@ class _TargetBuilder:
 
     def _user(self) -> str:
         value = self.text("user")
-        return _expand_variables(value) if value else getpass.getuser()
+        return _expand_variables(value) if value else user_name()
 
     def _control_path(self) -> str | None:
         value = self.text("controlpath")

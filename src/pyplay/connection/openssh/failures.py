@@ -8,8 +8,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.connection.login.certificates import read_blobs, validity_notes
 from pyplay.connection.login.host_key_texts import changed_key_message, unknown_key_message
-from pyplay.connection.login.texts import FEWER_KEYS_HINT, TOO_MANY_FAILURES
+from pyplay.connection.login.texts import DEFAULT_IDENTITIES, DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -73,6 +74,8 @@ def _explain_changed_key(match: re.Match[str], answers: PromptAnswerer) -> Login
 def _explain_unknown_key(match: re.Match[str], answers: PromptAnswerer) -> LoginFailure:
     if "revoked" in match.string.lower():
         return LoginFailure("the host key was REVOKED: someone may be intercepting the connection")
+    if "Certificate invalid: expired" in match.string:
+        return LoginFailure("the host's certificate has expired: sign its key again")
     return LoginFailure(unknown_key_message(answers.target, answers.key))
 
 
@@ -82,8 +85,10 @@ def _explain_denied(match: re.Match[str], answers: PromptAnswerer) -> LoginFailu
     if not wrong_secret and answers.unanswered:
         detail = f"; cannot answer the prompt `{' '.join(answers.unanswered.split())}`"
     login = match["who"] or answers.target.user
+    identities = answers.target.identities or DEFAULT_IDENTITIES
+    detail += validity_notes(read_blobs([*answers.target.certificates, *(f"{path}-cert.pub" for path in identities)]))
     return LoginFailure(
-        f"login as {login.partition('@')[0]} was refused (the server accepts {match['methods']}){detail}"
+        f"{DENIED}: login as {login.partition('@')[0]} was refused (the server accepts {match['methods']}){detail}"
     )
 
 

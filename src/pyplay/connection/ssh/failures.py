@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING
 
 import asyncssh
 
+from pyplay.connection.login.certificates import validity_notes
 from pyplay.connection.login.queues import DroppedBeforeBanner
-from pyplay.connection.login.texts import FEWER_KEYS_HINT, TOO_MANY_FAILURES
+from pyplay.connection.login.texts import DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
 from pyplay.connection.ssh.time_limits import SlowLogin
 
 if TYPE_CHECKING:
@@ -35,7 +36,8 @@ def explain_login(error: Exception, target: SshTarget, offered: OfferedKeys, opt
     """Explain why the login failed."""
     if isinstance(error, asyncssh.PermissionDenied):
         tried = [*offered.tried, *(["the password"] if options.password else [])]
-        return f"login as {target.user} was refused (tried: {', '.join(tried) or 'no key, no password'})"
+        refusal = f"login as {target.user} was refused (tried: {', '.join(tried) or 'no key, no password'})"
+        return f"{DENIED}: {refusal}{validity_notes(key.public_data for key in offered.keys)}"
     if isinstance(error, DroppedBeforeBanner):
         return f"port {target.port}: {error}"
     if isinstance(error, asyncssh.DisconnectError) and TOO_MANY_FAILURES in error.reason:

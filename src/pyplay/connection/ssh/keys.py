@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import asyncssh
 
 from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.login.texts import PASSPHRASE_ATTEMPTS
+from pyplay.connection.login.texts import DEFAULT_IDENTITIES, PASSPHRASE_ATTEMPTS
 from pyplay.connection.ssh.agent import Agent
 from pyplay.connection.ssh.host_keys import is_small
 from pyplay.connection.ssh.key_files import KeyFile, UnsupportedCertificateError, read_certificate, read_key_file
@@ -23,8 +23,6 @@ if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import SshTarget
     from pyplay.connection.login.texts import AskPassphrase
-
-DEFAULT_IDENTITIES = tuple(f"~/.ssh/id_{kind}" for kind in ("ed25519", "ecdsa", "rsa", "ed25519_sk", "ecdsa_sk", "dsa"))
 
 
 @dataclass(slots=True)

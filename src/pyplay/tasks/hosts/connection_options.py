@@ -303,4 +303,7 @@ def login_user(connection: ConnectionOptions) -> str | None:
 
 
 def _own_user() -> str:
-    return pwd.getpwuid(os.geteuid()).pw_name
+    try:
+        return pwd.getpwuid(os.geteuid()).pw_name
+    except KeyError:  # as in many containers
+        return str(os.geteuid())
