@@ -96,3 +96,11 @@ def test_included_roles_are_read_relative_to_the_file(tmp_path: Path) -> None:
 def test_signatures_are_relative_to_the_file(tmp_path: Path) -> None:
     (wanted,) = read(tmp_path, "collections: [{name: a.b, signatures: [./x.asc, 'https://g.example/y.asc']}]")
     assert wanted.signatures == (str(tmp_path / "x.asc"), "https://g.example/y.asc")
+
+
+@pytest.mark.parametrize(("files", "message"), [(3, "include each other"), (30, "more than 20 levels deep")])
+def test_deep_includes_are_not_called_a_cycle(tmp_path, files, message):
+    for number in range(files):
+        (tmp_path / f"r{number}.yml").write_text(f"- include: r{(number + 1) % files}.yml")
+    with pytest.raises(ContentError, match=message):
+        read_requirements(tmp_path / "r0.yml")

@@ -146,14 +146,19 @@ class _RequirementsReader:
     def __init__(self, on_warning: OnWarning | None) -> None:
         self.on_warning = on_warning
         self.errors: list[Diagnostic] = []
+        self._chain: list[Path] = []  # the file that is being read, after those that include it
 
     def read_file(self, path: Path, depth: int) -> Iterable[Requirement]:
         data = load_file(
             inputs.named_by_user(str(path)), on_warning=self.on_warning, duplicates="ignore", as_text=in_requirements
         )
         origin = origin_of(data) or Origin(str(path))
-        if depth > _MAX_INCLUDES:
+        self._chain[depth:] = [path.resolve()]
+        if self._chain[-1] in self._chain[:-1]:
             self.add_error("the requirements files include each other", origin, "remove one `include`")
+        elif depth > _MAX_INCLUDES:
+            message = f"requirements files are included more than {_MAX_INCLUDES} levels deep"
+            self.add_error(message, origin, "include this file from one nearer the top")
         elif is_list(data):
             yield from self.entries(data, path, depth, self.role)
         elif is_map(data):

@@ -139,8 +139,8 @@ class _Script:
 
     def members(self, name: str, part: GroupPart, parts: Mapping[str, Any]) -> None:
         """Add the `hosts` and `children` that the mapping `parts` lists to the group `part`."""
-        for key in ("hosts", "children"):
-            if not isinstance(parts.get(key) or [], list):
+        for key, types in (("hosts", list), ("children", (list, dict))):  # only the keys of a mapping count
+            if not isinstance(parts.get(key) or [], types):
                 raise self.error(f"'{key}' of group '{name}' is not a list")
         for host in parts.get("hosts") or ():
             self.result.add_host(str(host), part)

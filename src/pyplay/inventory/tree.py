@@ -93,6 +93,10 @@ class _TreeReader:
         if entries is not None:
             return entries
         if isinstance(value, str) and key != "vars":
+            if len(names := value.split()) > 1:  # YAML joins lines without colons into one string
+                message = f"'{key}' of group '{group}' is read as a single name with spaces: '{value}'"
+                hint = f"end each name with a colon, as in '{names[0]}:'"
+                self.warn("inventory-tree", message, origin_of(value) or key_origin(parts, key, self.path), hint)
             return {value: None}
         names = as_list(value)
         if self.lists and names is not None and key != "vars":
@@ -118,7 +122,7 @@ class _TreeReader:
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(values) or origin)])
 
     def warn(self, code: str, message: str, origin: Origin, help: str = "") -> None:  # noqa: A002  # as in Diagnostic
-        """Warn about a skipped entry."""
+        """Warn about an entry that is skipped, or probably a mistake."""
         self.on_warning(Diagnostic(code, message, origin, help=help, severity=Severity.WARNING))
 
 

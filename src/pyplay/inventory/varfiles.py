@@ -12,7 +12,7 @@ import os
 from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.model import Origin
+from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.source import inputs
 from pyplay.source.combining import add_vars
 from pyplay.source.paths import suffix
@@ -22,7 +22,6 @@ from pyplay.source.text import SourceMap, origin_of
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.diagnostics.model import Diagnostic
     from pyplay.source.vault import VaultSecrets
 
 VarsDirName = Literal["group_vars", "host_vars"]
@@ -47,7 +46,7 @@ def load_vars_dir(
     PlaybookError if a file cannot be read or does not contain a mapping.
     """
     variables = SourceMap()
-    for path in files_for(os.path.join(basedir, kind), name, extensions):  # noqa: PTH118  # str paths
+    for path in files_for(os.path.join(basedir, kind), name, extensions, on_warning):  # noqa: PTH118  # str paths
         values = cache.get(path) if cache is not None else None
         if values is None:
             values = load_vars_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
@@ -87,7 +86,9 @@ def load_vars_file(
     return data
 
 
-def files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[str]:
+def files_for(
+    directory: str, name: str, extensions: tuple[str, ...], on_warning: Callable[[Diagnostic], None] | None = None
+) -> list[str]:
     """Return the variable files of the group or host `name` in `directory`.
 
     The bare name is tried first, then each extension, and the first match is used. If the match is a directory,
@@ -100,11 +101,13 @@ def files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[st
         if inputs.is_file(path):
             return [path]
         if not extension and inputs.is_dir(path):
-            return _files_in(path, extensions)
+            return _files_in(path, extensions, on_warning)
     return []
 
 
-def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
+def _files_in(
+    directory: str, extensions: tuple[str, ...], on_warning: Callable[[Diagnostic], None] | None
+) -> list[str]:
     """Return the variable files below `directory`, sorted. Hidden files, backups and non-YAML files are skipped."""
     paths: list[str] = []
     for name in sorted(inputs.listdir(directory)):
@@ -112,10 +115,21 @@ def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
             continue
         path = os.path.join(directory, name)  # noqa: PTH118  # str paths
         if inputs.is_dir(path):
-            paths += _files_in(path, extensions)
+            paths += _files_in(path, extensions, on_warning)
         elif suffix(path) in ("", *extensions):
             paths.append(path)
+        else:
+            _check_case(path, extensions, on_warning)
     return paths
+
+
+def _check_case(path: str, extensions: tuple[str, ...], on_warning: Callable[[Diagnostic], None] | None) -> None:
+    """Warn if the file at `path` is passed over only because its extension has capitals."""
+    extension = suffix(path)
+    if on_warning is not None and extension not in extensions and extension.lower() in extensions:
+        message = f"{path} is not read, because its extension is not in lower case"
+        hint = f"rename it to end in {extension.lower()}"
+        on_warning(Diagnostic("vars-file", message, Origin(path), help=hint, severity=Severity.WARNING))
 
 
 class VarsFiles:
@@ -180,11 +194,12 @@ class VarsFiles:
         """Return the group or host names that may have a file or directory under `kind`."""
         names = self._names.get(kind)
         if names is None:
-            names = self._names[kind] = frozenset(_stems(os.path.join(self.basedir, kind), self.extensions))  # noqa: PTH118
+            directory = os.path.join(self.basedir, kind)  # noqa: PTH118  # str paths
+            names = self._names[kind] = frozenset(_stems(directory, self.extensions, self.on_warning))
         return names
 
 
-def _stems(directory: str, extensions: tuple[str, ...]) -> list[str]:
+def _stems(directory: str, extensions: tuple[str, ...], on_warning: Callable[[Diagnostic], None] | None) -> list[str]:
     """Return the names of the entries of `directory`, with and without the extensions of YAML files."""
     try:
         entries = inputs.listdir(directory)
@@ -193,6 +208,9 @@ def _stems(directory: str, extensions: tuple[str, ...]) -> list[str]:
     except OSError as error:
         reason = error.strerror or str(error)
         raise PlaybookError.of("unreadable-file", f"cannot list {directory}: {reason}", Origin(directory)) from error
+    for entry in entries:
+        if not entry.islower():
+            _check_case(os.path.join(directory, entry), extensions, on_warning)  # noqa: PTH118  # str paths
     stems = [
         entry.removesuffix(extension) for entry in entries for extension in extensions if entry.endswith(extension)
     ]

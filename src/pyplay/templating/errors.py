@@ -256,6 +256,19 @@ def recursion_error(chain: list[str], origin: Origin | None) -> AuthorError:
     )
 
 
+def depth_error(chain: list[str], limit: int, origin: Origin | None) -> AuthorError:
+    """Return the error for the variables in `chain`, each of which refers to the next, nested too deeply."""
+    shown = " → ".join(chain if len(chain) < 6 else [*chain[:2], "…", *chain[-2:]])
+    problem = (
+        f"variables refer to each other in a chain of more than {limit}"
+        if len(chain) > limit
+        else "a template or its data is nested more deeply than Python allows, or is recursive"
+    )
+    return TemplateError.of(
+        "recursive-variable", f"{problem}: {shown}", origin, help="store a value on the way with set_fact"
+    )
+
+
 def _quote_template(text: str) -> str:
     line = " ".join(text.split())
     return f"'{line}'" if len(line) <= _MAX_SHOWN else f"'{line[: _MAX_SHOWN - 1]}…'"

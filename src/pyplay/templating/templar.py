@@ -388,7 +388,7 @@ class Templar:
         stack = state.stack
         entry = (id(self.scope), id(template), name or template)
         if entry in stack or len(stack) >= MAX_DEPTH:
-            return deferred_error(errors.recursion_error(_cycle(stack, entry), origin_of(template)))
+            return deferred_error(_nesting_error(stack, entry, template))
         outer = state.enter(template, self.notices)
         stack.append(entry)
         try:
@@ -402,7 +402,7 @@ class Templar:
                 raise
             value = deferred_error(error)
         except RecursionError as error:
-            raise errors.recursion_error(_cycle(stack, entry), origin_of(template)) from error
+            raise _nesting_error(stack[:-1], entry, template) from error
         except Exception as error:  # noqa: BLE001  # a user's expression may raise anything
             value = self._defer_error(error, template)
         finally:
@@ -419,7 +419,12 @@ class Templar:
         raise errors.template_error(error, template, origin_of(template), self) from error
 
 
-def _cycle(stack: list[tuple[int, int, str]], entry: tuple[int, int, str]) -> list[str]:
-    """Return the names that form the cycle."""
-    start = stack.index(entry) if entry in stack else max(0, len(stack) - 5)
-    return [label for _, _, label in stack[start:]] + [entry[2]]
+def _nesting_error(stack: list[tuple[int, int, str]], entry: tuple[int, int, str], template: str) -> PyplayError:
+    """Return the error for a template that cannot be rendered inside those on `stack`: a cycle, or a long chain."""
+    names = [label for _, _, label in (*stack, entry)]
+    # A cycle through `hostvars` or a lookup has a new scope in each round.
+    templates = [(template_id, label) for _, template_id, label in stack]
+    if entry in stack or entry[1:] in templates:
+        start = stack.index(entry) if entry in stack else len(stack) - 1 - templates[::-1].index(entry[1:])
+        return errors.recursion_error(names[start:], origin_of(template))
+    return errors.depth_error(names, MAX_DEPTH, origin_of(template))
