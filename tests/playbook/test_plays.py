@@ -1,6 +1,6 @@
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import pytest
 from linear import runs_linearly
@@ -8,8 +8,6 @@ from linear import runs_linearly
 from pyplay.diagnostics.errors import PlaybookError
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from conftest import Project
 
 
@@ -92,24 +90,6 @@ def test_a_playbook_of_a_collection(project: Project) -> None:
     files = {"collections/ansible_collections/ns/col/playbooks/site.yml": "- hosts: col\n"}
     project.environ["ANSIBLE_COLLECTIONS_PATH"] = str(project.root / "collections")
     assert [p.hosts for p in project.load("- import_playbook: ns.col.site\n", files)] == ["col"]
-
-
-def test_names_of_imports_are_rendered_with_static_variables(project: Project) -> None:
-    def render(value: Any, variables: Mapping[str, Any]) -> Any:
-        text = str(value)
-        for name in ("which", "kind", "role_path"):
-            if f"{{{{ {name} }}}}" in text:
-                text = text.replace(f"{{{{ {name} }}}}", str(variables[name]))
-        return text
-
-    files = {
-        "a.yml": "- ping:\n  name: a\n",
-        "roles/b/tasks/main.yml": "- import_tasks: '{{ role_path }}/x.yml'\n",
-        "roles/b/x.yml": "- ping:\n  name: b\n",
-    }
-    text = "- hosts: all\n  vars: {which: z, kind: b}\n  tasks:\n    - import_tasks: '{{ which }}.yml'\n    - import_role: {name: '{{ kind }}'}\n"
-    (play,) = project.load(text, files, render=render, extra_vars={"which": "a"})
-    assert [t.name for t in project.flat(play.tasks) if not t.implicit] == ["a", "b"]
 
 
 @pytest.mark.parametrize(

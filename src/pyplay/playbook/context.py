@@ -6,12 +6,12 @@ A `Context` is immutable. Whenever the parser descends into a block, role or fil
 from __future__ import annotations
 
 import os
-from collections import ChainMap
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.keywords import INHERITED
+from pyplay.playbook.model import Task
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -176,23 +176,10 @@ class Context:
         dirs += [os.path.dirname(self.file), self.play.basedir]  # noqa: PTH120
         return replace(self, fields={**self.fields, "search_dirs": tuple(dict.fromkeys(dirs))})
 
-    def static_variables(self, extra: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return the variables that templates may use at parse time, for example in the name of an imported file.
-
-        `extra` are the extra vars, which have the highest precedence.
-        """
-        layers: list[Any] = [extra, *reversed(self.fields.get("include_params", ()))]
-        layers += reversed(self.fields.get("block_vars", ()))
-        roles = (self.role, *self.role.parents) if self.role else ()
-        layers += [role.params for role in roles]
-        layers += [layer for role in roles for layer in (role.vars, role.entry_vars)]
-        layers += [self.play.file_vars, self.play.vars] + [role.defaults for role in roles]
-        layers.append({"playbook_dir": self.play.basedir})
-        if self.role:
-            layers.append(
-                {"role_path": self.role.path, "role_name": self.role.name, "ansible_role_name": self.role.fqcn}
-            )
-        return ChainMap(*layers)
+    def stand_in(self) -> Task:
+        """Return a task that sees the same variables as any task in this context. It is never run."""
+        origin = self.play.origin
+        return Task(id=-1, play_id=self.play.id, action="", resolved_action="", origin=origin, **self.fields)
 
 
 def accumulate(outer: tuple[Any, ...], inner: tuple[Any, ...]) -> tuple[Any, ...]:

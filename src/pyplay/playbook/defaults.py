@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 GROUP_PREFIX = "group/"
 
 
-def check_defaults(workspace: Workspace, levels: Iterable[Any], context: Context | None) -> None:
+def check_defaults(workspace: Workspace, levels: Iterable[Any], context: Context) -> None:
     """Record an error for each name in `module_defaults` that is neither a module nor a group of modules.
 
     `levels` holds the mappings in the keyword's value. A role that is parsed later may supply a module, so an unknown
@@ -32,14 +32,14 @@ def check_defaults(workspace: Workspace, levels: Iterable[Any], context: Context
 
 
 def _check_name(
-    workspace: Workspace, level: dict[Any, Any], key: Any, context: Context | None, *, at_end: bool = False
+    workspace: Workspace, level: dict[Any, Any], key: Any, context: Context, *, at_end: bool = False
 ) -> None:
     name = str(key)
     if "{{" in name or builtin.is_builtin(name):
         return
-    role = context.role if context is not None else None
+    role = context.role
     roles = [member.path for member in (role, *role.parents)] if role is not None else []
-    collections = context.fields.get("collections", ()) if context is not None else ()
+    collections = context.fields.get("collections", ())
     try:
         if name.startswith(GROUP_PREFIX):
             workspace.services.check_group(name.removeprefix(GROUP_PREFIX))

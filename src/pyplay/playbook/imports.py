@@ -99,9 +99,7 @@ class StaticImports:
         for option in ("tasks_from", "vars_from", "defaults_from", "handlers_from"):
             if is_template(options.get(option)):
                 with self.workspace.recording_errors():
-                    options[option] = self.workspace.render_name(
-                        options[option], context.static_variables(self.workspace.extra_vars)
-                    )
+                    options[option] = self.workspace.render_name(options[option], context)
         return list(self.import_role(name, options, values, context, use.origin or raw.origin))
 
     def _render_target(self, raw_name: Any, use: ActionUse, context: Context) -> str | None:
@@ -112,7 +110,7 @@ class StaticImports:
             )
             return None
         with self.workspace.recording_errors():
-            name = self.workspace.render_name(raw_name, context.static_variables(self.workspace.extra_vars))
+            name = self.workspace.render_name(raw_name, context)
             return str(name).strip()
         return None
 

@@ -21,7 +21,7 @@ with late_modules("pyplay.source.diagnostic_text"):
     from pyplay.source import diagnostic_text
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Collection
 
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.context import Context
@@ -35,7 +35,7 @@ KINDS = ("play", "block", "task", "handler", "role")
 
 
 def read_keywords(
-    workspace: Workspace, raw: SourceMap, kind: str, context: Context | None = None, *, tags_later: bool = False
+    workspace: Workspace, raw: SourceMap, kind: str, context: Context, *, tags_later: bool = False
 ) -> dict[str, Any]:
     """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
@@ -96,12 +96,11 @@ def _add_depends_on(workspace: Workspace, values: dict[str, Any], kind: str) -> 
         values["depends_on"] = (*values.get("depends_on", ()), *parsed)
 
 
-def _render_tags(workspace: Workspace, tags: tuple[Any, ...], context: Context | None) -> tuple[Any, ...]:
-    variables: Mapping[str, Any] = context.static_variables(workspace.extra_vars) if context else workspace.extra_vars
+def _render_tags(workspace: Workspace, tags: tuple[Any, ...], context: Context) -> tuple[Any, ...]:
     rendered: list[Any] = []
     for tag in tags:
         with workspace.recording_errors():
-            value = workspace.render_name(tag, variables)
+            value = workspace.render_name(tag, context)
             parts: list[Any] = value if is_list(value) else [value]
             rendered += [text for part in parts for text in (word.strip() for word in str(part).split(",")) if text]
     return tuple(rendered)

@@ -134,7 +134,9 @@ class PlayParser:
                 )  # fmt: skip
             else:
                 report_unknown_keyword(self.workspace, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
-        own = read_keywords(self.workspace, raw, keywords.BLOCK)
+        outside = Play(id=-1, path=path, basedir=os.path.dirname(inputs.abspath(path)), origin=Origin(path))  # noqa: PTH120
+        context = Context(play=replace(outside, vars=variables), file=path, trail=chain)
+        own = read_keywords(self.workspace, raw, keywords.BLOCK, context)
         if LIFECYCLE_VARIABLE in own.get("vars", ()):
             add_lifecycle(self.workspace, own, keywords.PLAY)  # records an error, because plays have no lifecycle
         raw_name = raw[key]
@@ -144,7 +146,7 @@ class PlayParser:
             return []
         import_vars: dict[str, Any] = {**variables, **(own.get("vars") or {})}
         with self.workspace.recording_errors():
-            name = self._file_name(raw_name, import_vars, path)
+            name = str(self.workspace.render_name(raw_name, context.inherit({}, own.get("vars")))).strip()
             target = find_playbook(self.workspace, name, os.path.dirname(path))  # noqa: PTH120
             if not self.workspace.find_file(target):
                 self.workspace.error(
@@ -165,10 +167,6 @@ class PlayParser:
             inside = addresses.enter(file_step(target, os.path.dirname(path)), own.get("vars"))  # noqa: PTH120
             return self.parse_file(target, inner, import_vars, chain.extend(target, origin), inside)
         return []
-
-    def _file_name(self, raw_name: str, variables: Mapping[str, Any], path: str) -> str:
-        scope = {"playbook_dir": os.path.dirname(path), **variables, **self.workspace.extra_vars}  # noqa: PTH120
-        return str(self.workspace.render_name(raw_name, scope)).strip()
 
     # one play
 
@@ -226,15 +224,16 @@ class PlayParser:
     def _with_vars(self, play: Play, variables: Mapping[str, Any], files: tuple[Any, ...]) -> Play:
         if not files:
             return replace(play, vars=variables)
-        scope = {**variables, "playbook_dir": play.basedir, **self.workspace.extra_vars}
-        return replace(
-            play, vars=variables, vars_files=files, file_vars=FileVars(self.workspace, files, play.basedir, scope)
+        before = Context(
+            play=replace(play, vars=variables, flush_points=[]), file=play.path, trail=TrailLink(play.path)
         )
+        return replace(play, vars=variables, vars_files=files, file_vars=FileVars(self.workspace, files, before))
 
     def _parse_sections(self, play: Play, raw: SourceMap, context: Context) -> None:
         """Parse the play's roles and task sections. In `play.roles`, imported roles follow the listed roles."""
         own = self.roles.parse_roles(raw.get("roles"), context, raw.key_origins.get("roles"))
         imported = {"roles": play.roles.copy()}
+        play.roles[:0] = own  # the names of imports may use their variables
         for section in SECTIONS:
             role_count, origin = len(play.roles), raw.key_origins.get(section)
             inner = context.as_handler() if section == "handlers" else context

@@ -171,7 +171,7 @@ class RoleParser:
     def _render(self, raw: str, context: Context) -> str:
         if is_template(raw):
             with self.workspace.recording_errors():
-                return str(self.workspace.render_name(raw, context.static_variables(self.workspace.extra_vars)))
+                return str(self.workspace.render_name(raw, context))
         return str(raw)
 
     # making a role

@@ -8,11 +8,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Protocol
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Sequence
 
     from pyplay.content.collection_finder import Collections
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.playbook.model import Task
+    from pyplay.playbook.model import Play, Task
 
 
 class LoaderServices(Protocol):
@@ -27,8 +27,8 @@ class LoaderServices(Protocol):
         """Report a problem that does not stop the run."""
         ...
 
-    def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Render the templates in `value`, such as the file name of a static import. Raises AuthorError."""
+    def render(self, value: Any, play: Play, task: Task | None) -> Any:
+        """Render `value`, such as the name of an import, with what `task` sees without a host. Raises AuthorError."""
         ...
 
     def add_playbook(self, directory: str) -> None:

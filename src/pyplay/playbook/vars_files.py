@@ -17,6 +17,7 @@ from pyplay.source import inputs
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
+    from pyplay.playbook.context import Context
     from pyplay.playbook.workspace import Workspace
 
 
@@ -27,11 +28,8 @@ class FileVars(Mapping[str, Any]):
     needs host variables is skipped.
     """
 
-    def __init__(
-        self, workspace: Workspace, entries: tuple[Any, ...], basedir: str, variables: Mapping[str, Any]
-    ) -> None:
-        self._workspace, self._entries, self._basedir = workspace, entries, basedir
-        self._variables = variables
+    def __init__(self, workspace: Workspace, entries: tuple[Any, ...], context: Context) -> None:
+        self._workspace, self._entries, self._context = workspace, entries, context
         self._merged: dict[str, Any] | None = None
 
     def __getitem__(self, name: str) -> Any:
@@ -61,10 +59,10 @@ class FileVars(Mapping[str, Any]):
     def _path(self, names: list[Any]) -> str | None:
         for raw in names:
             try:
-                name = str(self._workspace.render_name(raw, self._variables))
+                name = str(self._workspace.render_name(raw, self._context))
             except AuthorError:
                 continue
-            if path := self._workspace.first_existing(places(name, self._basedir)):
+            if path := self._workspace.first_existing(places(name, self._context.play.basedir)):
                 return path
         return None
 

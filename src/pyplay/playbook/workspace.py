@@ -12,16 +12,18 @@ from itertools import count
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.deprecated import deprecated
-from pyplay.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import inputs
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Origin
+    from pyplay.playbook.context import Context
     from pyplay.playbook.model import Block, Play, Role, Task
     from pyplay.playbook.services import LoaderServices
     from pyplay.source.vault import VaultSecrets
@@ -156,9 +158,19 @@ class Workspace:
         """Return the first of the files that exists."""
         return next((normalized for path in candidates if (normalized := self.find_file(path))), None)
 
-    def render_name(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Return `value` with its templates rendered. Templating errors propagate."""
-        return self.services.render(value, variables) if is_template(value) else value
+    def render_name(self, value: Any, context: Context) -> Any:
+        """Render `value` with the variables that a task in `context` sees without a host. Raises AuthorError."""
+        try:
+            return self.services.render(value, context.play, context.stand_in()) if is_template(value) else value
+        except UndefinedError as error:
+            raise UndefinedError([_with_parsing_hint(found) for found in error.diagnostics]) from error
+
+
+def _with_parsing_hint(undefined: Diagnostic) -> Diagnostic:
+    if undefined.help.startswith("did you mean"):
+        return undefined
+    hint = "tags and the names of imports are rendered as the file is read, without the variables of any host"
+    return replace(undefined, help=f"{hint}; the name of an include can use them")
 
 
 def _implausibility(node: Any) -> float:

@@ -15,12 +15,12 @@ from pyplay.source import inputs
 from pyplay.source.prefixes import LEGACY_PREFIX
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
     from pyplay.content.collection_finder import Collections
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.plugin_services import PluginServices
-    from pyplay.playbook.model import Task
+    from pyplay.playbook.model import Play, Task
 
 T = TypeVar("T")
 
@@ -28,8 +28,13 @@ T = TypeVar("T")
 class InstalledServices:
     """The implementation of `LoaderServices`. Roles' own modules and plugins are searched only as a last resort."""
 
-    def __init__(self, installed: PluginServices, warn: Callable[[Diagnostic], None]) -> None:
-        self._installed, self._warn = installed, warn
+    def __init__(
+        self,
+        installed: PluginServices,
+        warn: Callable[[Diagnostic], None],
+        render: Callable[[Any, Play, Task | None], Any],
+    ) -> None:
+        self._installed, self._warn, self._render = installed, warn, render
         self._roles: dict[str, None] = {}
         self._overridden: set[str] = set()
         self._record_overrides(*installed.action_folders)
@@ -43,12 +48,9 @@ class InstalledServices:
         """Show a warning."""
         self._warn(warning)
 
-    def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Return `value` with its templates rendered against plain variables."""
-        from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
-        from pyplay.templating.templar import Templar  # noqa: PLC0415
-
-        return Templar(self._installed.environment, MapScope(variables)).resolve(value)
+    def render(self, value: Any, play: Play, task: Task | None) -> Any:
+        """Return `value` rendered with the variables that `task` sees without a host."""
+        return self._render(value, play, task)
 
     def add_playbook(self, directory: str) -> None:
         """Add the plugins and modules in the playbook directory `directory` to the search paths."""

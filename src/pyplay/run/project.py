@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.config.options import RunOptions
     from pyplay.content.collection_finder import Collections
     from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play
+    from pyplay.playbook.model import Play, Task
     from pyplay.plugins.adapters.user_plugins import UserPlugins
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
     from pyplay.run.request import Caller, RunRequest
@@ -45,6 +45,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.variables.fact_cache import Cache
+    from pyplay.variables.manager import VariableManager
     from pyplay.variables.store import Store
 
 _DISPLAY_SKIPPED_VARIABLE = "ansible_display_skipped_hosts"
@@ -144,7 +145,12 @@ class Project:
     @cached_property
     def inventory(self) -> Inventory:
         """The inventory of all sources."""
-        return self.load_inventory(fresh=self.options.flush_cache)
+        return self._with_plugin_variables(self._parsed_inventory)
+
+    @cached_property
+    def _parsed_inventory(self) -> Inventory:
+        """The inventory without the vars plugins, which are known only once all roles have been read."""
+        return self._parse_inventory(fresh=self.options.flush_cache)
 
     def prepare_direct_calls(self, inventory: Inventory) -> None:
         """Prepare to call modules on the hosts of `inventory` without a playbook."""
@@ -153,7 +159,10 @@ class Project:
 
     def load_inventory(self, *, fresh: bool = True) -> Inventory:
         """Load the inventory from its sources. If `fresh` is true, the caches of inventory plugins are bypassed."""
-        inventory = load_inventory(
+        return self._with_plugin_variables(self._parse_inventory(fresh=fresh))
+
+    def _parse_inventory(self, *, fresh: bool) -> Inventory:
+        return load_inventory(
             self.options.inventory_sources,
             self.settings,
             basedir=inputs.getcwd(),
@@ -165,6 +174,8 @@ class Project:
             fresh=fresh,
             cached_facts=self.cached_facts,
         )
+
+    def _with_plugin_variables(self, inventory: Inventory) -> Inventory:
         if self.vars_plugins is not None:
             self.vars_plugins.add_to(inventory)
         return inventory
@@ -214,7 +225,32 @@ class Project:
     @cached_property
     def services(self) -> InstalledServices:
         """The services that the loader uses."""
-        return InstalledServices(self.installed, self.warn)
+        return InstalledServices(self.installed, self.warn, self._render_while_parsing)
+
+    def _render_while_parsing(self, value: Any, play: Play, task: Task | None) -> Any:
+        # A play that is parsed to its end is running, and includes the file that holds `value`.
+        return self.new_variables([play], running=bool(play.flush_points)).templar(None, play, task).resolve(value)
+
+    def new_variables(self, plays: Sequence[Play], *, running: bool = True) -> VariableManager:
+        """Return a manager of the variables of `plays`.
+
+        Unless `running`, it leaves out the store and the vars plugins, and reads the inventory only on demand.
+        """
+        from pyplay.variables.manager import VariableManager  # noqa: PLC0415  # most listings need no template engine
+        from pyplay.variables.store import Store  # noqa: PLC0415
+
+        return VariableManager(
+            self.inventory if running else lambda: self._parsed_inventory,
+            plays,
+            self.settings,
+            self.extra_vars,
+            self.options,
+            self.store if running else Store(),
+            environment=self.environment,
+            vault=self.vault,
+            on_warning=self.warn,
+            vars_plugins=self.vars_plugins if running else None,
+        )
 
     @cached_property
     def store(self) -> Store:
@@ -348,7 +384,10 @@ class Project:
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` with its templates rendered against plain variables."""
-        return self.services.render(value, variables)
+        from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
+        from pyplay.templating.templar import Templar  # noqa: PLC0415
+
+        return Templar(self.environment, MapScope(variables)).resolve(value)
 
 
 def _is_full_name(playbook: str) -> bool:

@@ -48,7 +48,7 @@ class LazyVariables:
 
     @cached_property
     def _manager(self) -> VariableManager:
-        return _make_manager(self._project, self._plays)
+        return self._project.new_variables(self._plays)
 
 
 def preload_vars_plugins(project: Project, plays: Sequence[Play]) -> None:
@@ -58,7 +58,7 @@ def preload_vars_plugins(project: Project, plays: Sequence[Play]) -> None:
     """
     from pyplay.engine.render import Renderer, flattened  # noqa: PLC0415  # only if there are plugins
 
-    variables = _make_manager(project, plays)
+    variables = project.new_variables(plays)
     for play in plays:
         try:
             pattern = ",".join(map(str, flattened(Renderer(variables, play).value(play.hosts))))
@@ -67,20 +67,3 @@ def preload_vars_plugins(project: Project, plays: Sequence[Play]) -> None:
             continue  # the plugins run later, once the play's hosts are known
         for host in hosts:
             variables.scope(host, play)
-
-
-def _make_manager(project: Project, plays: Sequence[Play]) -> VariableManager:
-    from pyplay.variables.manager import VariableManager  # noqa: PLC0415  # the template engine
-
-    return VariableManager(
-        project.inventory,
-        plays,
-        project.settings,
-        project.extra_vars,
-        project.options,
-        project.store,
-        environment=project.environment,
-        vault=project.vault,
-        on_warning=project.warn,
-        vars_plugins=project.vars_plugins,
-    )

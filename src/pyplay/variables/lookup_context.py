@@ -21,7 +21,6 @@ if TYPE_CHECKING:
 class RunState(Protocol):
     """The values shared by all tasks and hosts of a run. `VariableManager` implements it."""
 
-    inventory: Inventory
     settings: Settings
     options: RunOptions
     store: Store
@@ -30,6 +29,11 @@ class RunState(Protocol):
     merging: bool
     inject_facts: bool
     injects_by_default: bool
+
+    @property
+    def inventory(self) -> Inventory:
+        """The hosts and groups."""
+        ...
 
     @property
     def groups(self) -> Mapping[str, Sequence[Any]]:

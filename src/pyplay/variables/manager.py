@@ -15,6 +15,7 @@ from pyplay.inventory.varfiles import VarsFiles
 from pyplay.playbook.places import search_path, subdirectory
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.untrusted_templates import templar_class
 from pyplay.variables.hostvars import HostVars
@@ -65,7 +66,7 @@ class VariableManager:
 
     def __init__(  # noqa: PLR0917  # its six dependencies, in the order in which they are created
         self,
-        inventory: Inventory,
+        inventory: Inventory | Callable[[], Inventory],
         plays: Sequence[Play],
         settings: Settings,
         extra_vars: Mapping[str, Any],
@@ -78,7 +79,7 @@ class VariableManager:
         vars_plugins: PluginSources | None = None,
     ) -> None:
         self._vars_plugins = vars_plugins
-        self.inventory, self.settings, self.extra_vars = inventory, settings, extra_vars
+        self._inventory, self.settings, self.extra_vars = inventory, settings, extra_vars
         self.options, self.store, self.environment = options, store, environment
         self.basedir = plays[0].basedir if plays else "."
         self._hostvars: dict[str, HostVars] = {}
@@ -95,6 +96,11 @@ class VariableManager:
         self._host_templars: dict[tuple[str, str], Templar] = {}
         self._groups: dict[str, AtomList] | None = None
         self._inventory_version = -1
+
+    @cached_property
+    def inventory(self) -> Inventory:
+        """The inventory. If a function was passed for it, that is called on first use."""
+        return self._inventory() if callable(self._inventory) else self._inventory
 
     def add_vars_plugins(self, folder: str, new: Callable[[], PluginSources]) -> None:
         """Also use the vars plugins in `folder` from now on. `new` serves a run that has none. Raises AuthorError."""
