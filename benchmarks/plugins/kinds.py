@@ -32,11 +32,12 @@ from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.action import ActionBase
 from pyplay.plugins.api.play_context import PlayContext
 from pyplay.plugins.api.shell import ShellBase
+from pyplay.plugins.api.templar import PluginTemplar
 from pyplay.plugins.callbacks.console import Console
 from pyplay.plugins.callbacks.modules import register_modules
 from pyplay.plugins.callbacks.run_access import RunAccess
 from pyplay.plugins.loading.class_plugins import PLUGIN_FAILURES, PluginFile, describe_exception
-from pyplay.plugins.tasks.action_templar import ActionLoader, ActionTemplar
+from pyplay.plugins.tasks.action_loader import ActionLoader
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 from pyplay.report.output import Output
@@ -61,7 +62,7 @@ REMARKS = {
 BEGIN, END = "<!-- kinds: generated -->", "<!-- kinds: end -->"
 OWNERS = {
     "self": ActionBase, "_connection": ConnectionView, "_shell": ShellBase, "_loader": ActionLoader,
-    "_play_context": PlayContext, "_task": TaskView, "_templar": ActionTemplar,
+    "_play_context": PlayContext, "_task": TaskView, "_templar": PluginTemplar,
 }  # fmt: skip
 
 

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from pyplay.doctor.differences import DIFFERENCES
 
 COLLECTION = "collections/ansible_collections/acme/tools/plugins"
@@ -112,3 +114,24 @@ def test_files_that_only_a_run_can_name(pyplay):
     done = pyplay("doctor", "-i", "one,", "site.yml")
     assert section(done, "only if a run gets there") == "  - the filter plugin 'nope' was not found\n      t.j2"
     assert ("Debian.yml:1" in done.out, "no setting 'forkz'" in done.out) == (True, True)
+
+
+def test_a_built_in_action_is_not_a_collections_module_of_that_name(pyplay):
+    pyplay.write({f"{COLLECTION}/modules/package.py": "import vendor_lib\n"})
+    pyplay.write({"site.yml": "- {hosts: localhost, tasks: [package: name=tree, ansible.builtin.package: name=tree]}"})
+    done = pyplay("doctor", "site.yml")
+    assert (done.code, "vendor_lib" in done.out) == (0, False), done.out
+
+
+@pytest.mark.parametrize(
+    "play",
+    [
+        "{hosts: nobody, tasks: [copy: {dest: /x, sauce: y}]}",
+        "{hosts: all, serial: '{{ nope }}'}",
+        "{hosts: all, tasks: [{ping: , become_user: '{{ a | nope }}'}]}",
+    ],
+)
+def test_what_syntax_check_refuses_stands_in_the_way(pyplay, play):
+    pyplay.write({"site.yml": f"- {play}"})
+    assert pyplay("--syntax-check", "-i", "one,", "site.yml").code == 4
+    assert pyplay("doctor", "-i", "one,", "site.yml").code == 1

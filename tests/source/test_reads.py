@@ -61,7 +61,7 @@ GENERAL = {
     "tasks/hosts/container_options.py": "the tables of engines",
     "planning/record/ledger_view.py": "the answers to private prompts, to seal them",
     "planning/predict/current_values.py": "whether a variable that a task registered or set is still unknown",
-    "plugins/tasks/action_values.py": "what an action plugin reads of `task_vars`",
+    "plugins/api/variables.py": "what a plugin reads of its variables",
     "plugins/tasks/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",
     "tasks/loops.py": "whether a loop's variable hides another",
     "tasks/hosts/option_sources.py": "the accessor itself",

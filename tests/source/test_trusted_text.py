@@ -26,7 +26,7 @@ REASONS = {
     "a constant, a number or the name of a variable": {
         "cli/playsets/project.py": 1, "playbook/fields.py": 1, "playbook/taskparse.py": 1,
         "templating/lookups/variables.py": 1, "templating/text_files.py": 1,
-        "planning/lifecycle/triggers.py": 1, "plugins/tasks/action_templar.py": 1, "explain/place.py": 1,
+        "planning/lifecycle/triggers.py": 1, "plugins/api/templar.py": 1, "explain/place.py": 1,
     },
     "a host's name, but only as a quoted string": {"tasks/delegate_vars.py": 3, "tasks/keywords.py": 1},
     "a playbook or a plugin asks for it": {

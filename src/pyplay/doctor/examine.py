@@ -21,7 +21,7 @@ from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.playbook.unused_plugins import unused_plugins
-from pyplay.run.checks.static import check_plays
+from pyplay.run.checks.static import check_plays, check_syntax
 from pyplay.run.opening import open_quietly
 from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
@@ -126,6 +126,9 @@ class _Examination:
                     self._module_libraries(task, certain=certain)
                 for name in differences.of_task(play, task, rescued=task in walk.rescued):
                     self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
+        if not self._findings.blockers:  # otherwise it would mostly repeat them in other words
+            with self._noting_errors():
+                check_syntax(project, plays, variables)
 
     def _hosts(self, play: Play) -> Sequence[str]:
         pattern = ",".join(map(str, flattened(play.hosts)))

@@ -68,6 +68,7 @@ class PluginServices:
             owns_process=True,
             options=self._options,
             secrets=self._secrets,
+            search=lambda: self.search,
         )
         for directory in self.directories:
             plugins.add_base_directory(directory)

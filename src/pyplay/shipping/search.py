@@ -222,7 +222,7 @@ class ModuleSearch:
                 file = self._find_local(name, bare, (*roles, *self._roles))
             if file is not None:
                 return file
-        file = self._find_in_any_collection(bare)
+        file = None if is_builtin(name) else self._find_in_any_collection(bare)  # a built-in action may have no module
         if file is None:
             raise self._unknown_module_error(name, bare, roles)
         return file

@@ -74,7 +74,7 @@ def option_variable(variables: Any, name: str) -> Any:
 
     Raises OptionsError if the variable accepts only user-written values (see `source.reads`) but holds data.
     """
-    variables = getattr(variables, "pyplay_view", variables)  # the `task_vars` of an action plugin
+    variables = getattr(variables, "pyplay_view", variables)  # the dict that a plugin got
     if isinstance(variables, VarsView):
         scope = variables.templar.scope
         if scope.is_fact(name):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
 
 if TYPE_CHECKING:
@@ -36,6 +37,9 @@ Look-ahead, which renders a task before the earlier ones have finished, must not
 
 READS = "pyplay_reads"
 """The attribute that holds `DISK` or `CLOCK` on a marked function."""
+
+TASK_STATE: ContextVar[dict[Any, Any] | None] = ContextVar("task_state", default=None)
+"""What plugins keep until the running task ends on its host. It is None outside tasks."""
 
 _BUILTIN_PACKAGES = frozenset({"pyplay", "jinja2", "markupsafe", "builtins", "operator", "_operator", "math"})
 

@@ -34,6 +34,8 @@ _TEMPLAR = "pyplay.templating.templar"
 _TEMPLATE = "<template>"  # stands for the module name of a compiled template
 _PURE_MODULES = (
     _TEMPLATE,
+    "pyplay.plugins.api.variables",
+    "pyplay.plugins.loading.instances",
     *(
         f"pyplay.templating.{name}"
         for name in (

@@ -16,7 +16,10 @@ if TYPE_CHECKING:
 class HostTemplars(Protocol):
     """The part of the variable manager that `hostvars` needs."""
 
-    inventory: Inventory
+    @property
+    def inventory(self) -> Inventory:
+        """The hosts and groups."""
+        ...
 
     def host_templar(self, name: str, basedir: str) -> Templar:
         """Return a templar, which renders templates, for a host outside any play.

@@ -15,7 +15,6 @@ from pyplay.inventory.varfiles import VarsFiles
 from pyplay.playbook.places import search_path, subdirectory
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.untrusted_templates import templar_class
 from pyplay.variables.hostvars import HostVars
@@ -97,10 +96,12 @@ class VariableManager:
         self._groups: dict[str, AtomList] | None = None
         self._inventory_version = -1
 
-    @cached_property
+    @property
     def inventory(self) -> Inventory:
         """The inventory. If a function was passed for it, that is called on first use."""
-        return self._inventory() if callable(self._inventory) else self._inventory
+        if callable(self._inventory):
+            self._inventory = self._inventory()
+        return self._inventory
 
     def add_vars_plugins(self, folder: str, new: Callable[[], PluginSources]) -> None:
         """Also use the vars plugins in `folder` from now on. `new` serves a run that has none. Raises AuthorError."""

@@ -32,11 +32,12 @@ def _lines(project: Project, params: Mapping[str, Any], plays: Sequence[LoadedPl
     sections = {"hosts": params["list_hosts"], "tasks": params["list_tasks"], "tags": params["list_tags"]}
     all_plays = [play for _, playbook_plays in plays for play in playbook_plays]
     variables = LazyVariables(project, all_plays)
-    check_plays(all_plays, variables)
     if params["syntax_check"]:
         from pyplay.run.checks import static  # noqa: PLC0415  # slow, and only needed for --syntax-check
 
-        static.check_plays(project, all_plays, variables, run=False)
+        static.check_syntax(project, all_plays, variables)
+    else:
+        check_plays(all_plays, variables)
     for playbook, playbook_plays in plays:
         yield f"\nplaybook: {playbook}\n"
         if any(sections.values()):

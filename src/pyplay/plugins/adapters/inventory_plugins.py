@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.inventory.context import ParseContext
     from pyplay.plugins.api.inventory_cache import FindCache
     from pyplay.plugins.loading.environment import PluginEnvironment
+    from pyplay.templating.secrets import SecretTexts
 
 
 class PluginLoader(DataLoader):
@@ -59,6 +60,7 @@ class PluginParser:
     make: Callable[[], Any]
     definitions: Mapping[str, Any]
     find_cache: FindCache | None = None
+    secrets: SecretTexts | None = None
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
         """See `SourceParser`."""
@@ -91,7 +93,7 @@ class PluginParser:
         plugin._find_cache = self.find_cache  # noqa: SLF001
         path = context.settings.config_file
         definitions = _with_settings(self.definitions, context.settings)
-        plugin._options = PluginOptions(definitions, lambda: read_ini(path))  # noqa: SLF001
+        plugin._options = PluginOptions(definitions, lambda: read_ini(path), secrets=self.secrets)  # noqa: SLF001
         return plugin
 
 
@@ -151,4 +153,5 @@ class InventoryPlugins:
         except Exception as error:  # plugin code may raise anything
             text = f"the inventory plugin '{name}' cannot be loaded: {type(error).__name__}: {error}"
             raise InventoryError([Diagnostic("broken-plugin", text, Origin(path))]) from error
-        return PluginParser(name, make, plugin_env.options("inventory", name, module, path), self._find_cache)
+        definitions = plugin_env.options("inventory", name, module, path)
+        return PluginParser(name, make, definitions, self._find_cache, plugin_env.secrets)

@@ -18,12 +18,12 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, Collections
+from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.playbook.builtin import is_builtin
-from pyplay.plugins.api.layered import layer_functions
+from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.loading.collection_plugins import CollectionPlugins
 from pyplay.source import inputs
-from pyplay.source.prefixes import short_name
+from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.startup.fork_safety import ForkSafeLock, cached_property
 from pyplay.templating.lookups.registry import LOOKUPS
 from pyplay.templating.marks import is_lazy
@@ -37,6 +37,8 @@ if TYPE_CHECKING:
     from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins, PluginParser
     from pyplay.plugins.loading.class_plugins import ClassPlugins
     from pyplay.plugins.loading.environment import PluginEnvironment
+    from pyplay.plugins.loading.instances import Instances
+    from pyplay.shipping.search import ModuleSearch
     from pyplay.templating.late import LateFunctions
     from pyplay.templating.secrets import SecretTexts
 
@@ -56,7 +58,9 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         collections: Collections | None = None,
     ) -> None:
         self.kind = kind
-        self.collection_plugins = CollectionPlugins(kind, collections or Collections(), self.load_file, on_warning)
+        self.collection_plugins = CollectionPlugins(
+            kind, collections or Collections(), self.load_file, on_warning, self._redirect_target
+        )
         self._plugin_env = plugin_env
         self._on_warning = on_warning
         self._directories: list[str] = []
@@ -91,6 +95,20 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         """Return a collection's plugin with this short name, or None. Raises TemplateError if the name is ambiguous."""
         with self._lock:
             return self.collection_plugins.find_short(name)
+
+    def resolve(self, name: str) -> Callable[..., Any] | None:
+        """Return the built-in, user's or collection's plugin for `name`, or None. Raises TemplateError."""
+        short = short_name(name)
+        own = None if name.startswith(BUILTIN_PREFIX) else self.get(short)
+        if own is not None or "." in short:
+            return own
+        return _builtin_functions(self.kind).get(short) or self.find_short(short)
+
+    def _redirect_target(self, name: str) -> Callable[..., Any] | None:
+        """Like `resolve`, but Jinja's own filters and tests count as built in."""
+        from jinja2 import defaults  # noqa: PLC0415  # listings load no template engine
+
+        return self.resolve(name) or vars(defaults).get(f"DEFAULT_{self.kind.upper()}S", {}).get(short_name(name))
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._load_pending())
@@ -129,28 +147,44 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
         If it is broken, warn and return an empty dict.
         """
+        from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415  # only if there are plugins
+
+        class_name = f"{self.kind.title()}Module"
+
+        def load() -> Instance:
+            module = run()
+            plugin = getattr(module, class_name)()
+            return Instance(module, getattr(plugin, f"{self.kind}s")(), plugin)
+
         try:
-            module = self._plugin_env().load(path, name, name.rpartition(".")[0])
-            cls: Any = getattr(module, f"{self.kind.title()}Module", None)
-            if cls is None:
-                self._warn(path, f"it has no class {self.kind.title()}Module")
-                return {}
-            return getattr(cls(), f"{self.kind}s")()
+            run = self._plugin_env().importer.compiled(path, name)
+            return Instances(load).functions()
+        except AttributeError as error:
+            why = f"it has no class {class_name}" if error.name == class_name else f"AttributeError: {error}"
+            self._warn(path, why, _error_line(error, path))
+            return {}
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
             self._warn(path, f"{type(error).__name__}: {error}", _error_line(error, path))
             return {}
 
     def _late_lookup(self, name: str, path: str) -> LateLookup:
         """Return the lookup of the file at `path`, which is loaded when it is first called."""
-        package, _, stem = name.rpartition(".")
+        stem = name.rpartition(".")[2]
 
-        def load() -> Callable[..., list[Any]]:
+        def load() -> Instances:
             from pyplay.plugins.api.lookup_base import as_lookup  # noqa: PLC0415  # only if there are plugins
+            from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
 
-            plugin_env = self._plugin_env()
+            plugin_env, options = self._plugin_env(), list[Any]()
+
+            def instance() -> Instance:
+                module = run()
+                options[:] = options or [plugin_env.options("lookup", _plugin_name(name), module, path)]
+                return Instance(module, {stem: as_lookup(module, stem, name, options[0])})
+
             with self._lock:
-                module = plugin_env.load(path, name, package)
-                return as_lookup(module, stem, name, plugin_env.options("lookup", _plugin_name(name), module, path))
+                run = plugin_env.importer.compiled(path, name)
+                return Instances(instance)
 
         return LateLookup(stem, path, load)
 
@@ -162,7 +196,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 class LateLookup:
     """A lookup plugin whose file is loaded only when it is first called or inspected."""
 
-    def __init__(self, name: str, path: str, load: Callable[[], Callable[..., list[Any]]]) -> None:
+    def __init__(self, name: str, path: str, load: Callable[[], Instances]) -> None:
         self.__name__ = name
         self.__module__ = path
         self.__doc__ = f"The lookup in {path}."
@@ -170,11 +204,15 @@ class LateLookup:
 
     def __call__(self, terms: Any, call: Any, /, **options: Any) -> list[Any]:
         """Run the lookup. Errors from loading or running it propagate."""
-        return self._lookup(terms, call, **options)
+        return self._instances.call(self.__name__, terms, call, **options)
 
     @cached_property
-    def _lookup(self) -> Callable[..., list[Any]]:
+    def _instances(self) -> Instances:
         return self._load()
+
+    @property
+    def _lookup(self) -> Callable[..., list[Any]]:
+        return self._instances.first.functions[self.__name__]
 
     @property
     def plugin_class(self) -> Any:
@@ -229,6 +267,7 @@ class UserPlugins:
         owns_process: bool = False,
         options: RunOptions | None = None,
         secrets: SecretTexts | None = None,
+        search: Callable[[], ModuleSearch] | None = None,
     ) -> None:
         """Set up the plugin tables. No plugin is loaded yet.
 
@@ -236,7 +275,7 @@ class UserPlugins:
         true, all code in the process sees them, including the libraries that plugins use.
         """
         self._settings, self._owns_process, self._options = settings, owns_process, options
-        self._secrets = secrets
+        self._secrets, self._search = secrets, search
         self._lock = ForkSafeLock()
         has_collections_path = getattr(settings, "collections_path", None) is not None
         self._collections = Collections.of(settings) if collections is None and has_collections_path else collections
@@ -338,11 +377,8 @@ class UserPlugins:
                 collections=self._collections,
                 finder=self,
                 options=self._options,
+                secrets=self._secrets,
             )
-            if (secrets := self._secrets) is not None:
-                from pyplay.plugins.api import secrets as secrets_shim  # noqa: PLC0415  # only if there are plugins
-
-                self._cached_env.offer({"ansible.module_utils.secrets": lambda: secrets_shim.contents(secrets)})
             if self._owns_process:
                 serve_libraries(self._cached_env.importer)
         return self._cached_env
@@ -356,9 +392,7 @@ class UserPlugins:
 
     def function(self, kind: str, name: str) -> Callable[..., Any] | None:
         """Return the filter, test or lookup `name`, or None if there is none."""
-        table = next(table for table in self._tables() if table.kind == kind)
-        all_functions = layer_functions(table, _builtin_functions(kind), table.find_short)
-        return all_functions.get(name) or all_functions.get(short_name(name))
+        return next(table for table in self._tables() if table.kind == kind).resolve(name)
 
     def names(self, kind: str) -> Iterator[str]:
         """Yield the names of the built-in and the user's plugins of `kind`."""
@@ -366,20 +400,36 @@ class UserPlugins:
             if table.kind == kind:
                 yield from dict.fromkeys([*table, *_builtin_functions(kind)])
 
-    def builtin_path(self, kind: str, name: str) -> str | None:
-        """Return a path for the built-in plugin of `kind` with the short name `name`, or None.
+    def locate(self, kind: str, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
+        """Return the full name and the file of a plugin, as a task would find it, or None. Raises PlaybookError.
 
-        The path is only nominal, such as `filter/bool.py`. For a module that is not built in, the user's `library`
-        directories are searched for a real file.
+        The path of a built-in plugin is only nominal, such as `filter/bool.py`.
         """
-        is_built_in = name in _builtin_functions(kind) if kind in KINDS else kind == "module" and is_builtin(name)
-        if kind == "module" and not is_built_in:
-            folders = [
-                *(f"{directory}/library" for directory in list(self._base_directories)),
-                *getattr(self._settings, "library", ()),
-            ]
-            return next(filter(inputs.is_file, (f"{folder}/{name}.py" for folder in folders)), None)
-        return f"{kind}/{name}.py" if is_built_in else None
+        if kind == "module":
+            return self._locate_module(name, collections)
+        if file := self.classes.find(kind, name, collections):
+            return file.name, file.path
+        redirected = self._collections and self._collections.resolve(kind, name)
+        name = redirected.name if redirected else name
+        short = short_name(name)
+        is_built_in = short in _builtin_functions(kind) if kind in KINDS else kind == "action" and traits_of(name).file
+        return (BUILTIN_PREFIX + short, f"{kind}/{short}.py") if is_built_in else None
+
+    def _locate_module(self, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
+        from pyplay.shipping.search import ModuleSearch  # noqa: PLC0415  # rarely needed
+
+        search = self._search() if self._search else ModuleSearch(None, collections=self._collections)
+        roles = list(self._base_directories)
+        try:
+            full_name = search.canonical(name, roles=roles, collections=collections).name
+            if traits_of(full_name).name and not search.is_overridden(name, ()):
+                return full_name, f"module/{full_name.rpartition('.')[2]}.py"
+            file = search.find(name, roles=roles, collections=collections)
+        except PlaybookError as error:
+            if error.diagnostics[0].code in ("unknown-module", "ambiguous-module"):
+                return None
+            raise
+        return file.name, file.place
 
 
 def _builtin_functions(kind: str) -> LateFunctions:

@@ -15,12 +15,14 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from configparser import ConfigParser
 
+    from pyplay.templating.secrets import SecretTexts
+
 
 class PluginConfig:
     """Gives access to the settings, and to the options of every loaded plugin by its type and name."""
 
-    def __init__(self, settings: Any) -> None:
-        self._settings = settings
+    def __init__(self, settings: Any, secrets: SecretTexts | None = None) -> None:
+        self._settings, self._secrets = settings, secrets
         self._definitions: dict[tuple[str, str], Mapping[str, Any]] = {}
         self.DEPRECATED: list[Any] = []  # deprecated options are reported when they are read
         self.WARNINGS: set[str] = set()
@@ -80,7 +82,7 @@ class PluginConfig:
 
     def new_options(self, definitions: Mapping[str, Any]) -> PluginOptions:
         """Return the options of a new plugin instance. They fall back to the environment and the configuration file."""
-        return PluginOptions(definitions, lambda: self._ini)
+        return PluginOptions(definitions, lambda: self._ini, secrets=self._secrets)
 
     @cached_property
     def _ini(self) -> ConfigParser | None:
@@ -88,7 +90,7 @@ class PluginConfig:
 
     def _options(self, plugin_type: str, name: str, variables: Any, direct: Mapping[str, Any] | None) -> PluginOptions:
         definitions = self.get_configuration_definitions(plugin_type, name)
-        return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables)
+        return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables, secrets=self._secrets)
 
     def _setting(self, name: str) -> tuple[Any, str]:
         from pyplay.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed

@@ -186,5 +186,13 @@ class AnsibleActionSkip(AnsibleAction):
     """An action is skipped."""
 
 
+class AnsibleActionNoCheckMode(AnsibleAction):
+    """An action cannot run in check mode. Its task is `ok`, not skipped."""
+
+
+class TemplateTrustCheckFailedError(AnsibleTemplateError):
+    """An expression comes from untrusted data."""
+
+
 class AnsibleVaultError(AnsibleError):
     """Vault data cannot be decrypted."""

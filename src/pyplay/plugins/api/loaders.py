@@ -10,27 +10,21 @@ from pyplay.content.plugin_refusals import unsupported_reason
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.api.errors import AnsibleError, AnsiblePluginRemovedError
-from pyplay.plugins.api.plugin_scope import with_plugin_variables
 from pyplay.plugins.api.task_table import MODULE_ACTIONS, builtin_class
-from pyplay.source.prefixes import CORE_PREFIXES, short_name
+from pyplay.plugins.api.variables import with_plugin_variables
+from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.templating.context import VarsView
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from pyplay.content.collection_finder import Collections
 
 FUNCTIONS = ("filter", "test")
 
 
 class PluginFinder(Protocol):
     """Finds the user, collection and built-in plugins of a run."""
-
-    @property
-    def collections(self) -> Collections | None:
-        """The installed collections."""
-        ...
 
     def function(self, kind: str, name: str) -> Callable[..., Any] | None:
         """Return the filter, test or lookup `name`, or None if there is none."""
@@ -40,8 +34,8 @@ class PluginFinder(Protocol):
         """Yield the names of the built-in and the user's plugins of `kind`."""
         ...
 
-    def builtin_path(self, kind: str, name: str) -> str | None:
-        """Return the file of the built-in plugin of `kind` with this short name, or None."""
+    def locate(self, kind: str, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
+        """Return the full name and the file of a plugin, or None if there is none. Raises AuthorError."""
         ...
 
 
@@ -54,26 +48,15 @@ class PluginLoader:
 
     def __init__(self, kind: str, finder: PluginFinder) -> None:
         self.type = kind
-        self._kind = "modules" if kind == "module" else kind
         self._finder = finder
 
-    def find_plugin_with_context(self, name: str, *_: Any, **__: Any) -> PluginContext:
+    def find_plugin_with_context(self, name: str, *_: Any, collection_list: Any = None, **__: Any) -> PluginContext:
         """Search for the plugin `name`, and return a `PluginContext`. Raises AnsiblePluginRemovedError."""
-        for prefix in CORE_PREFIXES:
-            if name.startswith(prefix):
-                return self._context(name, name, self._finder.builtin_path(self.type, name.removeprefix(prefix)))
-        if split_name(name) is None:
-            return self._context(name, f"{CORE_PREFIXES[0]}{name}", self._finder.builtin_path(self.type, name))
         try:
-            resolved = self._finder.collections.resolve(self._kind, name) if self._finder.collections else None
+            found = self._finder.locate(self.type, str(name), tuple(collection_list or ()))
         except AuthorError as error:
             raise AnsiblePluginRemovedError(str(error)) from error
-        if resolved is None:
-            return self._context(name, name, None)
-        path = resolved.path
-        if not path and resolved.name.startswith(CORE_PREFIXES):
-            path = self._finder.builtin_path(self.type, resolved.name.rpartition(".")[2])
-        return self._context(name, resolved.name, path or None)
+        return self._context(name, *found or (name, None))
 
     @staticmethod
     def _context(requested_name: str, name: str, path: str | None) -> PluginContext:
@@ -84,27 +67,27 @@ class PluginLoader:
             plugin_resolved_name=name if is_found else None,
             resolved_fqcn=name if is_found else None,
             plugin_resolved_path=path,
-            plugin_resolved_collection=".".join(name.split(".")[:2]) if is_found else None,
+            plugin_resolved_collection=(parts[0] if (parts := split_name(name)) else "") if is_found else None,
             redirect_list=[requested_name] if requested_name == name else [requested_name, name],
             removal_date=None,
             removal_version=None,
             deprecated=False,
         )
 
-    def find_plugin(self, name: str, *_: Any, **__: Any) -> str | None:
+    def find_plugin(self, name: str, *_: Any, **options: Any) -> str | None:
         """Return the file of the plugin `name`, or None if there is none. Raises AnsiblePluginRemovedError."""
-        return self.find_plugin_with_context(name).plugin_resolved_path
+        return self.find_plugin_with_context(name, **options).plugin_resolved_path
 
-    def find_plugin_with_name(self, name: str, *_: Any, **__: Any) -> tuple[str | None, str | None]:
+    def find_plugin_with_name(self, name: str, *_: Any, **options: Any) -> tuple[str | None, str | None]:
         """Return name and file of the plugin `name`, None for both if there is none."""
-        context = self.find_plugin_with_context(name)
+        context = self.find_plugin_with_context(name, **options)
         return context.plugin_resolved_name, context.plugin_resolved_path
 
-    def has_plugin(self, name: str, *_: Any, **__: Any) -> bool:
+    def has_plugin(self, name: str, collection_list: Any = None) -> bool:
         """Whether there is a plugin of this name."""
         if self.type == "action":
-            return self.get(name, class_only=True) is not None
-        return self.find_plugin(name) is not None or self._function(name) is not None
+            return self.get(name, class_only=True, collection_list=collection_list) is not None
+        return self.find_plugin(name, collection_list=collection_list) is not None or self._function(name) is not None
 
     __contains__ = has_plugin
 
@@ -177,7 +160,7 @@ class LookupObject:
     def run(self, terms: Any, variables: Any = None, **options: Any) -> list[Any]:
         """Run the lookup and return its results. `variables` take precedence over those of the calling plugin."""
         call = self._call
-        if variables is not None and variables is not call.variables:
+        if variables is not None:
             templar = with_plugin_variables(call.templar, variables)
             call = replace(call, templar=templar, variables=VarsView(templar))
         return self._function(terms, call, **options)

@@ -1,6 +1,6 @@
 """The classes that lookup plugins need, and the adapter that runs such a plugin as one of our lookup functions.
 
-Other kinds of plugin also use three of these classes: `DataLoader`, `PluginTemplar` and `AnsiblePlugin`.
+Other kinds of plugin also use `DataLoader` and `AnsiblePlugin`.
 """
 
 # ruff: noqa: PTH118  # pathlib would normalize the paths
@@ -8,21 +8,20 @@ Other kinds of plugin also use three of these classes: `DataLoader`, `PluginTemp
 from __future__ import annotations
 
 import os
-from contextlib import contextmanager
-from functools import cache
 from typing import TYPE_CHECKING, Any
 
 import yaml
 
 from pyplay.config.ini import read_ini
-from pyplay.config.settings import Settings
-from pyplay.diagnostics.errors import PyplayError
+from pyplay.diagnostics.errors import AuthorError, PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.plugins.api.display import display_class
-from pyplay.plugins.api.errors import AnsibleError, AnsibleFileNotFound, AnsibleParserError
+from pyplay.plugins.api.errors import AnsibleError, AnsibleFileNotFound, AnsibleParserError, AnsibleTemplateError
 from pyplay.plugins.api.plugin_options import PluginOptions
-from pyplay.plugins.api.standard import standard_environment
+from pyplay.plugins.api.templar import PluginTemplar
+from pyplay.plugins.api.variables import TaskVars
 from pyplay.source import inputs
+from pyplay.source.prefixes import short_name
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.vault import HEAD_SIZE, is_vault_text
 from pyplay.source.yaml import load_text
@@ -30,14 +29,11 @@ from pyplay.templating.filters.plain import is_listlike, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms
 from pyplay.templating.lookups.search import find_file
-from pyplay.templating.scope import MapScope
-from pyplay.templating.templar import Templar
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
+    from collections.abc import Mapping
 
-    from pyplay.templating.environment import TemplateEnvironment
-    from pyplay.templating.lookups.base import LookupCall, TemplarLike
+    from pyplay.templating.lookups.base import LookupCall
 
 
 class DataLoader:
@@ -46,6 +42,11 @@ class DataLoader:
     def __init__(self, call: LookupCall | None = None) -> None:
         self._call = call
         self._basedir = call.templar.basedir if call else ""
+
+    @property
+    def default_templar(self) -> Any:
+        """The templar that does the rendering when a plugin creates Ansible's `Templar` with this loader, or None."""
+        return self._call and self._call.templar
 
     def get_basedir(self) -> str:
         """Return the playbook's directory."""
@@ -143,113 +144,6 @@ class DataLoader:
             raise AnsibleFileNotFound(str(error)) from error
 
 
-def _bare_templar() -> TemplarLike:
-    """Return a templar without variables, which has the built-in filters, tests and lookups."""
-    return Templar(_bare_environment(), MapScope({}))
-
-
-@cache
-def _bare_environment() -> TemplateEnvironment:
-    return standard_environment(Settings())
-
-
-class PluginTemplar:
-    """`ansible.template.Templar`, as lookups use it, wrapping a pyplay templar."""
-
-    def __new__(cls, *args: Any, **kwargs: Any) -> Any:
-        """Create the instance. If the loader has a `templar_class`, as the loader of action plugins does, use that."""
-        loader = args[0] if args else kwargs.get("loader")
-        return object.__new__(getattr(loader, "templar_class", cls))
-
-    def __init__(
-        self, loader: Any = None, variables: Mapping[str, Any] | None = None, *, templar: TemplarLike | None = None
-    ) -> None:
-        self._loader = loader
-        self._variables = variables
-        self._base = templar
-        self._templar = templar
-        # a lookup plugin is creating its own templar
-        if templar is None and (call := getattr(loader, "_call", None)) is not None:
-            self._base = call.templar
-            self.available_variables = variables or {}
-        elif templar is None:
-            self._base = getattr(loader, "default_templar", None) or _bare_templar()
-            self.available_variables = variables or {}
-
-    @property
-    def available_variables(self) -> Any:
-        """The variables that were assigned to this templar, or an empty mapping."""
-        return self._variables if self._variables is not None else {}
-
-    @available_variables.setter
-    def available_variables(self, variables: Mapping[str, Any]) -> None:
-        self._variables = variables
-        self._templar = self._base.with_vars(variables) if self._base is not None else None
-
-    @property
-    def environment(self) -> Any:
-        """Jinja's environment, with all filters and tests. Raises AnsibleError for a templar without variables."""
-        if self._templar is None:
-            raise AnsibleError("this templar has no variables")
-        return self._templar.environment.jinja
-
-    @property
-    def _available_variables(self) -> Any:
-        return self.available_variables
-
-    @contextmanager
-    def set_temporary_context(self, **context: Any) -> Generator[None]:
-        """Use the keyword argument `available_variables` as the variables while the `with` block runs."""
-        before = self._variables, self._templar
-        if context.get("available_variables") is not None:
-            self.available_variables = context["available_variables"]
-        try:
-            yield
-        finally:
-            self._variables, self._templar = before
-
-    def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **_: Any) -> PluginTemplar:
-        """Return a templar with other variables."""
-        copy = PluginTemplar(self._loader, self._variables, templar=self._base)
-        if available_variables is not None:
-            copy.available_variables = available_variables
-        return copy
-
-    def template(self, variable: Any, *_: Any, fail_on_undefined: bool = True, **__: Any) -> Any:
-        """Render a value and everything nested in it. Only strings that the user wrote are templates.
-
-        If rendering fails and `fail_on_undefined` is false, the value is returned unchanged.
-        """
-        if self._templar is None:
-            return variable
-        try:
-            return self._templar.resolve(variable)
-        except PyplayError:
-            if fail_on_undefined:
-                raise
-            return variable
-
-    do_template = template
-
-    def evaluate_expression(self, expression: str, **_: Any) -> Any:
-        """Return the value of an expression."""
-        if self._templar is None:
-            raise AnsibleError("this templar has no variables")
-        if not may_be_evaluated(expression):
-            raise AnsibleError("the expression comes from untrusted data, so it is not evaluated")
-        return self._templar.evaluate(expression)
-
-    def is_template(self, data: Any) -> bool:
-        """Whether a value holds a template."""
-        if may_be_evaluated(data):
-            return "{{" in data or "{%" in data
-        if isinstance(data, dict):
-            return any(self.is_template(item) for item in data.values())  # type: ignore[misc]
-        return is_listlike(data) and any(self.is_template(item) for item in data)
-
-    is_possibly_template = is_template
-
-
 class AnsiblePlugin:
     """The base of all plugins, with options from their DOCUMENTATION."""
 
@@ -290,6 +184,10 @@ class AnsiblePlugin:
     def option_definitions(self) -> Any:
         """The documented option definitions."""
         return self._table().definitions
+
+    def matches_name(self, possible_names: list[str]) -> bool:
+        """Whether the plugin was loaded by one of these names."""
+        return short_name(getattr(self, "ansible_name", self._load_name)) in map(short_name, possible_names)
 
     def _table(self) -> PluginOptions:
         if self._options is None:
@@ -373,7 +271,9 @@ class PluginLookup:
         if name not in self.definitions:
             return None
         config: Any = getattr(call.settings, "config_file", None)
-        value, origin = PluginOptions(self.definitions, lambda: read_ini(config), variables=call.variables).get(name)
+        secrets = call.templar.environment.secrets
+        options = PluginOptions(self.definitions, lambda: read_ini(config), variables=call.variables, secrets=secrets)
+        value, origin = options.get(name)
         if value is None and self.definitions[name].get("required"):
             raise LookupFailed(f"lookup 'config': the required option {name} is not set")
         return value, origin
@@ -389,10 +289,21 @@ class PluginLookup:
             ansible_name=self.__name__,
             _call=call,
             _display=display_class(call.on_warning)(),
-            _options=PluginOptions(self.definitions, lambda: read_ini(config), is_fact=call.templar.scope.is_fact),
+            _options=PluginOptions(
+                self.definitions,
+                lambda: read_ini(config),
+                is_fact=call.templar.scope.is_fact,
+                secrets=call.templar.environment.secrets,
+            ),
         )
-        plugin.__init__(loader=loader, templar=PluginTemplar(loader, call.variables, templar=call.templar))
-        results: Any = plugin.run(as_terms(terms), variables=call.variables, **options)
+        variables = TaskVars.of(call.templar)
+        plugin.__init__(loader=loader, templar=PluginTemplar(loader, variables))
+        try:
+            results: Any = plugin.run(as_terms(terms), variables=variables, **options)
+        except AnsibleTemplateError as error:
+            if isinstance(error.__cause__, AuthorError):  # from the templar: ours has the place and the hint
+                raise error.__cause__ from None
+            raise
         if not is_listlike(results):
             raise LookupFailed(f"lookup '{self.__name__}' must return a list, not {type_name(results)}")
         return list(results)

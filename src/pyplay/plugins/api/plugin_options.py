@@ -16,6 +16,8 @@ from pyplay.templating.undefined import Undefined, UndefinedUse
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping
 
+    from pyplay.templating.secrets import SecretTexts
+
 
 def _list(value: Any) -> list[Any]:
     if isinstance(value, str):
@@ -72,6 +74,7 @@ class PluginOptions:
     6. the option's default
 
     `is_fact` says which variables are facts, and so set no option. A plugin's own copy of `variables` cannot tell.
+    `secrets` receives the values of options that are documented as `secret`.
     """
 
     def __init__(
@@ -82,8 +85,9 @@ class PluginOptions:
         direct: Mapping[str, Any] | None = None,
         variables: Any = None,
         is_fact: Callable[[str], bool] = lambda _: False,
+        secrets: SecretTexts | None = None,
     ) -> None:
-        self.definitions, self._is_fact = definitions, is_fact
+        self.definitions, self._is_fact, self._secrets = definitions, is_fact, secrets
         self.direct = dict(direct or {})
         self.variables: Any = {} if variables is None else variables
         self.keywords: Mapping[str, Any] = {}
@@ -136,6 +140,9 @@ class PluginOptions:
         value, origin = self._value_and_origin(name, definition, self.variables if hostvars is None else hostvars)
         if value is None:
             return None, origin
+        if definition.get("secret") and self._secrets is not None and origin != "default":
+            for secret in value if is_listlike(value) else [value]:
+                self._secrets.add(str(secret))
         value = _convert(name, value, definition)
         choices: Any = definition.get("choices")
         items = list(value) if is_listlike(value) else [value]

@@ -7,7 +7,14 @@ from collections.abc import Mapping
 from datetime import date, time
 from typing import Any, cast
 
+from yaml.representer import Representer, SafeRepresenter
+
 from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import MarkedText, SourceList, SourceMap
+from pyplay.templating.atoms import AtomList
+from pyplay.templating.context import NameView
+from pyplay.templating.guarded import GuardedDict, GuardedList
+from pyplay.templating.lazy import LazyList, LazyMap
 
 
 class AnsibleJSONEncoder(json.JSONEncoder):
@@ -26,6 +33,20 @@ class AnsibleJSONEncoder(json.JSONEncoder):
         if isinstance(o, Mapping):
             return dict(cast("Mapping[Any, Any]", o))
         return list(cast("set[Any]", o)) if isinstance(o, set | frozenset) else super().default(o)
+
+
+def teach_pyyaml() -> None:
+    """Make PyYAML's own dumpers write pyplay's strings, dicts and lists as the plain types that they stand for."""
+    for representer in cast("list[Any]", [SafeRepresenter, Representer]):
+        representer.add_multi_representer(MarkedText, _represent_text)
+        for kind in LazyMap, SourceMap, GuardedDict, NameView:
+            representer.add_multi_representer(kind, SafeRepresenter.represent_dict)
+        for kind in LazyList, SourceList, GuardedList, AtomList:
+            representer.add_multi_representer(kind, SafeRepresenter.represent_list)
+
+
+def _represent_text(dumper: Any, text: str) -> Any:
+    return dumper.represent_str(str.__str__(text))
 
 
 def copy_as_plain(value: Any) -> Any:

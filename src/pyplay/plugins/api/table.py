@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -21,9 +21,11 @@ from pyplay.plugins.api.helpers import SemanticVersion, is_subpath
 from pyplay.plugins.api.members import Group
 from pyplay.plugins.api.plugin_options import ensure_type
 from pyplay.plugins.api.task_table import task_modules
+from pyplay.plugins.api.templar import PluginTemplar
+from pyplay.plugins.api.variables import HostVars, HostVarsVars
 from pyplay.source import splitter
+from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.vault import VaultText
-from pyplay.templating.context import NameView, VarsView
 from pyplay.templating.file_variables import file_variables
 from pyplay.templating.filters import passwords
 from pyplay.templating.filters.registry import FILTERS
@@ -73,6 +75,15 @@ def _filters() -> Mapping[str, Any]:
         "to_bool": partial(values.boolean, strict=False),
         "get_hash": FILTERS["hash"],
         "get_encrypted_password": FILTERS["password_hash"],
+        "dict_to_list_of_dict_key_value_elements": FILTERS["dict2items"],
+        "list_of_dict_key_value_elements_to_dict": FILTERS["items2dict"],
+        "randomize_list": FILTERS["shuffle"],
+        "do_vault": FILTERS["vault"],
+        "do_unvault": FILTERS["unvault"],
+        "logarithm": FILTERS["log"],
+        "power": FILTERS["pow"],
+        "inversepower": FILTERS["root"],
+        "split_url": FILTERS["urlsplit"],
     }
 
 
@@ -83,8 +94,6 @@ def _tests() -> Mapping[str, Any]:
 class _BuiltinFinder:
     """Finds built-in plugins, for plugins that are loaded outside a run."""
 
-    collections = None
-
     def function(self, kind: str, name: str) -> Callable[..., Any] | None:
         """Return the filter, test or lookup `name`, or None if there is none."""
         return _BY_KIND[kind].get(name.rpartition(".")[2])
@@ -93,9 +102,11 @@ class _BuiltinFinder:
         """Return the names of the built-in plugins of `kind`."""
         yield from _BY_KIND.get(kind, ())
 
-    def builtin_path(self, kind: str, name: str) -> str | None:
-        """Return where the plugin `name` of `kind` is, or None if there is none."""
-        return f"{kind}/{name}.py" if name in _BY_KIND.get(kind, ()) else None
+    def locate(self, kind: str, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
+        """Return the full name and a nominal file of the plugin `name` of `kind`, or None if there is none."""
+        del collections
+        short = short_name(name)
+        return (BUILTIN_PREFIX + short, f"{kind}/{short}.py") if short in _BY_KIND.get(kind, ()) else None
 
 
 _BY_KIND: Mapping[str, Mapping[str, Any]] = {"filter": FILTERS, "test": TESTS, "lookup": LOOKUPS}
@@ -105,7 +116,9 @@ class _TextDumper(Dumper):
     """The class that plugins import as `AnsibleDumper`."""
 
 
-def _template_vars(settings: Any, path: str, fullpath: str | None = None, dest_path: str | None = None) -> Any:
+def _template_vars(
+    settings: Any, path: str, fullpath: str | None = None, dest_path: str | None = None, **_: Any
+) -> Any:
     """`generate_ansible_template_vars`: the variables that a template file sees."""
     return dict(file_variables(fullpath or path, path, dest_path, MapScope({}), settings or Settings()))
 
@@ -131,12 +144,13 @@ def contents_table(
     converters = members(**_public(text.converters), json_loads=json.loads, to_json=FILTERS["to_json"])
     unsafe = members(
         wrap_var=values.wrap_var, AnsibleUnsafe=str, AnsibleUnsafeText=str, AnsibleUnsafeBytes=bytes,
-        to_unsafe_text=_unsafe_text,
+        to_unsafe_text=_unsafe_text, to_unsafe_bytes=text.to_bytes, NativeJinjaUnsafeText=str,
     )  # fmt: skip
     dumper = members(AnsibleDumper=_TextDumper)
+    template_vars = partial(_template_vars, settings)
     templates = members(
-        Templar=lookup_base.PluginTemplar,
-        generate_ansible_template_vars=partial(_template_vars, settings),
+        Templar=PluginTemplar,
+        generate_ansible_template_vars=template_vars,
         trust_as_template=values.trust_as_template,
         is_trusted_as_template=values.is_trusted_as_template,
         accept_args_markers=lazy,
@@ -150,6 +164,9 @@ def contents_table(
     return {
         **BASE_MODULES,
         "ansible": release,
+        "ansible._internal._yaml._dumper": dumper,
+        "ansible._internal._yaml._loader": members(AnsibleLoader=yaml.SafeLoader),
+        "ansible._internal._templating._template_vars": members(generate_ansible_template_vars=template_vars),
         "ansible.context": members(CLIARGS={"verbosity": verbosity}),
         "ansible.constants": partial(constants, config or PluginConfig(settings)),
         **tasks,
@@ -254,7 +271,7 @@ def contents_table(
             "is_subpath": is_subpath,
         },
         "ansible.utils.version": members(SemanticVersion=SemanticVersion),
-        "ansible.vars.hostvars": members(HostVars=NameView, HostVarsVars=VarsView),
+        "ansible.vars.hostvars": members(HostVars=HostVars, HostVarsVars=HostVarsVars),
         "ansible.utils.unsafe_proxy": unsafe,
         "ansible.utils.vars": lambda: {
             **_pick(values, "merge_hash", "combine_vars", "isidentifier", "validate_variable_name", "get_unique_id"),

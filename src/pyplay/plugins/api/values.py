@@ -189,8 +189,8 @@ def native_type_name(value: Any, /) -> str:
 
 def transform_to_native_types(value: Any, redact: bool = True) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
     """Return a value as plain data. If `redact` is true, vault values are replaced with `<redacted>`."""
-    if isinstance(value, (DecryptedText, VaultText)) and redact:
-        return "<redacted>"
+    if isinstance(value, (DecryptedText, VaultText)):
+        return "<redacted>" if redact else str.__str__(value.reveal() if isinstance(value, VaultText) else value)
     if isinstance(value, Mapping):
         return {transform_to_native_types(k, redact): transform_to_native_types(v, redact) for k, v in value.items()}  # type: ignore[misc]
     if isinstance(value, (list, tuple)):

@@ -12,6 +12,7 @@ from pyplay.engine.render import Renderer
 from pyplay.plugins.api.lookup_base import DataLoader
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.members import Host
+from pyplay.plugins.api.variables import for_plugin
 from pyplay.source.paths import is_file
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
@@ -74,6 +75,7 @@ class RunAccess:
     def _variables_of(self, host: str | None, play: Play | None, task: Task | None) -> dict[str, Any]:
         scope = self.variables.templar(host, play or self.plays[0], task).scope
         values = {name: scope.get(name) for name in scope.names() if name != "vars"}
+        values["hostvars"] = for_plugin(values["hostvars"])
         return {**values, "vars": values}
 
     @cached_property

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.loading.environment import PluginEnvironment
+    from pyplay.templating.secrets import SecretTexts
 
 EXIT_SECONDS = 2
 """The default time that a plugin's threads and exit handlers get to finish."""
@@ -59,13 +60,14 @@ class PluginProcess:
     ) -> None:  # fmt: skip
         self._file, self._parent_pid, self._is_busy = file, os.getpid(), False
         self.served: Any = plugin_env.display
+        self._secrets = plugin_env.secrets
         try:
             side = fork(session=session)
         except OSError as error:
             raise self._lost_error(f"cannot be started: {error.strerror}") from error
         if isinstance(side, Parent):
             redirect(plugin_env.display, lambda diagnostic: side.tell("warning", diagnostic))
-            _run_child(side, make, file, session=session, may_print=may_print)
+            _run_child(side, make, file, self._secrets, session=session, may_print=may_print)
         self._child, self._alive = side, True
 
     @property
@@ -89,7 +91,7 @@ class PluginProcess:
             self._is_busy = True
             with suppress(ConnectionError):  # a dead child is detected by the read below
                 child.channel.send((method, args), deadline=deadline)
-            (value, records), error = child.outcome(self.served, deadline)
+            (value, records, secrets), error = child.outcome(self.served, deadline)
             self._is_busy = False
         except ChildEndedError as ending:
             self._alive = False
@@ -98,6 +100,8 @@ class PluginProcess:
             self.kill()
             raise timeout_error(self._file, step, seconds, Origin(self._file.path)) from None
         inputs.view().add_records(records or {})
+        for secret in secrets:
+            self._secrets.add(secret)
         descriptors, child.channel.descriptors = child.channel.descriptors, []
         return WithDescriptors(value, descriptors) if descriptors else unwrap_outcome((value, error))
 
@@ -136,7 +140,13 @@ class PluginProcess:
 
 
 def _run_child(
-    parent: Parent, make: Callable[[Parent], Any], file: PluginFile, *, session: bool, may_print: bool
+    parent: Parent,
+    make: Callable[[Parent], Any],
+    file: PluginFile,
+    secrets: SecretTexts,
+    *,
+    session: bool,
+    may_print: bool,
 ) -> NoReturn:
     """The main function of the plugin's process: serve calls until the parent closes the channel, then exit."""
     status = 1
@@ -148,8 +158,9 @@ def _run_child(
             for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
                 signal.signal(number, _ignore)
         inputs.view().take_records()  # discard a plan's records that were inherited from the parent
+        inherited = len(secrets)
         target = make(parent)  # kept alive: ansible-core does not run plugins' destructors either
-        _serve(parent, target, file)
+        _serve(parent, target, file, secrets, inherited)
         _finish()
         status = 0
     finally:
@@ -160,7 +171,8 @@ def _ignore(*_: object) -> None:
     """Ignore a signal. Unlike SIG_IGN, a handler is not inherited by the programs that the plugin starts."""
 
 
-def _serve(parent: Parent, target: Any, file: PluginFile) -> None:
+def _serve(parent: Parent, target: Any, file: PluginFile, secrets: SecretTexts, known: int) -> None:
+    """Answer calls. Each answer also has the plan's records and the `secrets` after the first `known` ones."""
     while True:
         try:
             method, args = parent.next_request()
@@ -171,10 +183,12 @@ def _serve(parent: Parent, target: Any, file: PluginFile) -> None:
         for stream in (sys.stdout, sys.stderr):
             with suppress(Exception):  # the plugin may have closed or replaced it
                 stream.flush()
-        if send_error := attempt(parent.answer, ((value, inputs.view().take_records()), error), descriptors)[1]:
+        new_secrets, known = list(secrets)[known:] if len(secrets) > known else [], len(secrets)
+        answer = (value, inputs.view().take_records(), new_secrets), error
+        if send_error := attempt(parent.answer, answer, descriptors)[1]:
             reason = describe_exception(send_error)
             message = f"the {file.kind} plugin '{file.name}' returned something that is not data: {reason}"
-            parent.answer(((None, None), PluginError.of("plugin-failed", message, Origin(file.path))))
+            parent.answer(((None, None, new_secrets), PluginError.of("plugin-failed", message, Origin(file.path))))
         for fd in descriptors:
             os.close(fd)
 

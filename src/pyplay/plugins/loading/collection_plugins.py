@@ -27,11 +27,20 @@ if TYPE_CHECKING:
 
 
 class CollectionPlugins:
-    """The plugins of one kind in `collections`. `load_file(path, module)` returns a file's plugins by name."""
+    """The plugins of one kind in `collections`. `load_file(path, module)` returns a file's plugins by name.
+
+    `find_core` returns the plugin for a name in `ansible.builtin` or `ansible.legacy`, where a redirect may end.
+    """
 
     def __init__(
-        self, kind: str, collections: Collections, load_file: LoadFile, on_warning: Callable[[Diagnostic], None]
+        self,
+        kind: str,
+        collections: Collections,
+        load_file: LoadFile,
+        on_warning: Callable[[Diagnostic], None],
+        find_core: Callable[[str], Function | None],
     ) -> None:
+        self._find_core = find_core
         self._kind, self._collections, self._load_file, self._on_warning = kind, collections, load_file, on_warning
         self._files: dict[str, Mapping[str, Function]] = {}
         self._warned: set[str] = set()
@@ -50,6 +59,8 @@ class CollectionPlugins:
         if resolved is not None:
             for notice in resolved.notices:
                 self._warn_once(notice)
+            if resolved.name.startswith(CORE_PREFIXES):
+                return self._find_core(resolved.name)
             parts = split_name(resolved.name) or parts
         return self._search(*parts)
 

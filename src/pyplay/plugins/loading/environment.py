@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plugins.api import secrets as secrets_api
 from pyplay.plugins.api.command_line import command_line
 from pyplay.plugins.api.config import PluginConfig
+from pyplay.plugins.api.serializing import teach_pyyaml
 from pyplay.plugins.api.table import contents_table
 from pyplay.plugins.loading.documentation import PluginDocumentation
 from pyplay.plugins.loading.importer import Importer
+from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -33,9 +36,13 @@ class PluginEnvironment:
         collections: Collections | None = None,
         finder: PluginFinder | None = None,
         options: RunOptions | None = None,
+        secrets: SecretTexts | None = None,
     ) -> None:
-        self.config = PluginConfig(settings)
+        self.secrets = run_secrets = SecretTexts() if secrets is None else secrets
+        self.config = PluginConfig(settings, run_secrets)
         table = contents_table(settings, on_warning, verbosity, config=self.config, finder=finder)
+        table["ansible.module_utils.secrets"] = lambda: secrets_api.contents(run_secrets)
+        teach_pyyaml()
         if options is not None:
             table["ansible.context"] = lambda: {"CLIARGS": command_line(options, settings)}
         self.importer = Importer(table, module_utils=module_utils, collections=collections)

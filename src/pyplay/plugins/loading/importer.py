@@ -15,6 +15,7 @@ import importlib.util
 import os
 import sys
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
@@ -76,13 +77,11 @@ class Importer:
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
-        module = ModuleType(name)
-        module.__file__ = path
-        module.__package__ = package
-        with inputs.open_bytes(path) as stream:
-            code = compile(stream.read(), path, "exec", dont_inherit=True)
-        self._run(module, code)
-        return module
+        return self.load_code(_compile(path), name, package)
+
+    def compiled(self, path: str, name: str) -> Callable[[], ModuleType]:
+        """Compile the plugin file at `path`, and return a function that runs it as a new module called `name`."""
+        return partial(self.load_code, _compile(path), name, name.rpartition(".")[0])
 
     def load_code(self, code: CodeType, name: str, package: str) -> ModuleType:
         """Like `load`, but for compiled `code`."""
@@ -184,8 +183,7 @@ class Importer:
             if os.path.basename(path) != "__init__.py":
                 module.__package__ = name.rpartition(".")[0]
             module.__file__ = path
-            with inputs.open_bytes(path) as stream:
-                self._run(module, compile(stream.read(), path, "exec", dont_inherit=True))
+            self._run(module, _compile(path))
             return
         directory = self._directory(name)
         if directory is not None:
@@ -252,6 +250,11 @@ class Importer:
             return [os.path.join(root, *parts[1:]) for root in self.collections.roots]
         collection = self.collections.find(".".join(parts[1:3]))
         return [os.path.join(collection.path, *parts[3:])] if collection is not None else []
+
+
+def _compile(path: str) -> CodeType:
+    with inputs.open_bytes(path) as stream:
+        return compile(stream.read(), path, "exec", dont_inherit=True)
 
 
 def _importlib_member(member: str) -> Any:

@@ -20,9 +20,9 @@ from pyplay.contract import outcome
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError
 from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.api.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
-from pyplay.plugins.api.plugin_scope import with_plugin_variables
+from pyplay.plugins.api.variables import touched_variables, with_plugin_variables
 from pyplay.plugins.isolation.threads import Interrupted
-from pyplay.plugins.tasks.action_values import as_data, texts_in, touched_variables
+from pyplay.plugins.tasks.action_values import as_data, texts_in
 from pyplay.plugins.tasks.host_files import private_file
 from pyplay.plugins.tasks.module_program import module_program
 from pyplay.source import inputs

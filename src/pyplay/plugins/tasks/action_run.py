@@ -15,15 +15,22 @@ from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
 from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.adapters import ara
-from pyplay.plugins.api.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
+from pyplay.plugins.api.errors import (
+    AnsibleActionFail,
+    AnsibleActionNoCheckMode,
+    AnsibleActionSkip,
+    AnsibleConnectionFailure,
+)
 from pyplay.plugins.api.managers import VariableManager
+from pyplay.plugins.api.templar import PluginTemplar
+from pyplay.plugins.api.variables import TaskVars
 from pyplay.plugins.isolation.forking import MAX_PRINTED_BYTES, ChildEndedError
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.loading.class_plugins import LoadedPlugin, describe_exception
 from pyplay.plugins.tasks.action_host import TaskHost
+from pyplay.plugins.tasks.action_loader import ActionLoader
 from pyplay.plugins.tasks.action_process import ActionProcess
-from pyplay.plugins.tasks.action_templar import ActionLoader, ActionTemplar
-from pyplay.plugins.tasks.action_values import TaskVars, as_data
+from pyplay.plugins.tasks.action_values import as_data
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView, play_context
 from pyplay.plugins.tasks.host_files import HostFiles
 from pyplay.shipping.fact_rules import named_facts
@@ -131,13 +138,16 @@ class ActionRun:
             connection=ConnectionView(host, call, route, context),
             play_context=context,
             loader=loader,
-            templar=ActionTemplar(loader, variables),
+            templar=PluginTemplar(loader, variables),
             shared_loader_obj=None,
         )
         if not plugin._supports_check_mode:  # noqa: SLF001
             host.stop_plan("it does not support check mode")
         try:
             result = plugin.run(task_vars=variables)
+        except AnsibleActionNoCheckMode:
+            host.stop_plan("it does not support check mode")
+            raise
         finally:
             plugin.cleanup()
         if result is not None and not is_map(result):
@@ -160,9 +170,11 @@ class ActionRun:
             raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
 
     def _handle_error(self, error: BaseException) -> dict[str, Any]:
-        """If `error` skips the task, return the skipped result. Otherwise raise the matching pyplay exception."""
+        """If `error` ends the task without a failure, return the result. Otherwise raise the matching pyplay error."""
         if isinstance(error, AnsibleActionSkip):
             return {**_sanitize(error.result), "skipped": True, "msg": str(error)}
+        if isinstance(error, AnsibleActionNoCheckMode):
+            return {**_sanitize(error.result), "changed": False, "msg": str(error)}
         if isinstance(error, AnsibleActionFail):
             raise ActionRefused(**{**_sanitize(error.result), "msg": str(error)})
         cause = error.__cause__

@@ -11,7 +11,8 @@ from jinja2 import TemplateError
 
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.plugins.api.display import redirect
-from pyplay.plugins.tasks.action_values import as_data, touched_variables
+from pyplay.plugins.api.variables import touched_variables
+from pyplay.plugins.tasks.action_values import as_data
 from pyplay.source import inputs
 
 if TYPE_CHECKING:

@@ -57,6 +57,14 @@ def check_plays(project: Project, plays: Sequence[Play], variables: Variables, *
         raise PlaybookError(errors)
 
 
+def check_syntax(project: Project, plays: Sequence[Play], variables: Variables) -> None:
+    """Check `plays` as `--syntax-check` does. Raises AuthorError."""
+    from pyplay.engine import listing  # noqa: PLC0415  # a run does not need it
+
+    listing.check_plays(plays, variables)
+    check_plays(project, plays, variables, run=False)
+
+
 def _may_have_dependencies(project: Project, plays: Sequence[Play]) -> bool:
     strategies = [str(play.strategy or project.settings.strategy) for play in plays]
     if project.options.parallelism or any("graph" in name for name in strategies):

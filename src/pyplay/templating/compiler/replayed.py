@@ -23,8 +23,9 @@ def make_replayable(name: str, function: Callable[..., Any]) -> Callable[..., An
     Most functions are pure, and some are called a million times, so recording them all would be too costly. A function
     is therefore returned unchanged if neither it nor its module refers to any of `_IMPURE_MODULES`.
     """
-    used = {*map(_top_level_module, getattr(function, "__globals__", {}).values())}
-    if _IMPURE_MODULES.isdisjoint({*used, *getattr(getattr(function, "__code__", None), "co_names", ())}):
+    own = getattr(function, "__wrapped__", function)  # the plugin's function, inside the loader's wrapper
+    used = {*map(_top_level_module, getattr(own, "__globals__", {}).values())}
+    if _IMPURE_MODULES.isdisjoint({*used, *getattr(getattr(own, "__code__", None), "co_names", ())}):
         return function
 
     @functools.wraps(function)

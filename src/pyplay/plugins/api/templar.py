@@ -1,109 +1,83 @@
-"""The objects that an action plugin gets as `self._templar` and `self._loader`."""
+"""Our `ansible.template.Templar`, which action, lookup and callback plugins get or create."""
+
+# ruff: noqa: SLF001  # a templar sets up its own copies
 
 from __future__ import annotations
 
 import copy
-import os
 import re
 from contextlib import contextmanager
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 import jinja2
 
-from pyplay.actions.files import VAULT_HEADER
+from pyplay.config.settings import Settings
 from pyplay.contract.values import explain
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
-from pyplay.plugins.api.errors import (
-    AnsibleFileNotFound,
-    AnsibleTemplateError,
-    AnsibleUndefinedVariable,
-)
-from pyplay.plugins.api.lookup_base import DataLoader, PluginTemplar
-from pyplay.plugins.api.plugin_scope import with_plugin_variables
-from pyplay.plugins.api.vars import VarsLoader
-from pyplay.plugins.api.vaults import VaultLib
-from pyplay.plugins.tasks.action_values import TaskVars, decrypted_copy, touched_variables
-from pyplay.source import inputs
+from pyplay.plugins.api.errors import AnsibleTemplateError, AnsibleUndefinedVariable, TemplateTrustCheckFailedError
+from pyplay.plugins.api.standard import standard_environment
+from pyplay.plugins.api.variables import with_plugin_variables
+from pyplay.source.shapes import is_map
 from pyplay.source.text import Trusted, may_be_evaluated
-from pyplay.source.yaml import load_text
-from pyplay.templating.lookup_call import lookup_call
+from pyplay.templating.atoms import Placeholder
+from pyplay.templating.filters.plain import is_listlike
+from pyplay.templating.scope import MapScope
+from pyplay.templating.templar import Templar
 from pyplay.templating.text_files import HEADER, OPTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
-    from pyplay.actions.base import ActionCall
-    from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.environment import TemplateEnvironment
 
 
-class ActionLoader(DataLoader):
-    """Reads files relative to the playbook. Decrypted copies of vault files are removed when the task ends."""
-
-    find_vars_files: Any = VarsLoader.find_vars_files
-
-    def __init__(self, call: ActionCall, host: TaskHost) -> None:
-        super().__init__(lookup_call(call.templar))
-        self.action_call, self.host, self.templar_class = call, host, ActionTemplar
-
-    @property
-    def _vault(self) -> VaultLib:
-        return VaultLib.of(self.action_call.vault, self.action_call.templar.environment.secrets.add)
-
-    def _parsed(self, data: Any) -> Any:
-        call, text = self.action_call, os.fsdecode(data.read() if hasattr(data, "read") else data)
-        return decrypted_copy(
-            load_text(str.__str__(text), "<plugin>", vault=call.vault, trusted=may_be_evaluated(data)), call.templar
-        )
-
-    def get_real_file(self, file_path: Any, decrypt: bool = True) -> str:
-        """Return the path of a file, or of a decrypted copy if it is a vault file. Raises AnsibleFileNotFound."""
-        path = self.path_dwim(os.fsdecode(file_path))
-        try:
-            inputs.refuse_special(path)
-            with inputs.open_on_disk(path) as stream:
-                if not decrypt or stream.read(len(VAULT_HEADER)) != VAULT_HEADER:
-                    return path
-        except OSError as error:
-            raise AnsibleFileNotFound(f"{path}: {error.strerror}") from error
-        return self.host.make_copy(self._read(path))
-
-    def cleanup_tmp_file(self, file_path: Any) -> None:
-        """Remove a decrypted copy; other files are left alone."""
-        self.host.remove_copies([os.fsdecode(file_path)])
-
-    def cleanup_all_tmp_files(self) -> None:
-        """Remove all decrypted copies."""
-        self.host.remove_copies()
+@cache
+def _bare_environment() -> TemplateEnvironment:
+    return standard_environment(Settings())
 
 
-class ActionTemplar(PluginTemplar):
-    """Renders trusted text (text that the user wrote) for a plugin.
+class PluginTemplar:
+    """Renders trusted text (text that the user wrote) for a plugin, with `variables` and no others.
 
-    During planning, the plugin is ended if a template needs a value that is not known yet.
+    The `loader` supplies the run's filters and search path as `default_templar`. Its `check_known` ends an action
+    plugin during planning, if a template needs a value that is not known yet.
     """
 
-    def __init__(self, loader: ActionLoader, variables: Mapping[str, Any] | None = None) -> None:
-        self._task_templar, self._check = loader.action_call.templar, loader.host.check_known
-        super().__init__(loader, variables, templar=self._task_templar)
+    def __init__(self, loader: Any = None, variables: Mapping[str, Any] | None = None) -> None:
+        self._loader = loader
+        self._variables: Mapping[str, Any] = {} if variables is None else variables
+        self._base: Templar = getattr(loader, "default_templar", None) or Templar(_bare_environment(), MapScope({}))
+        self._check: Callable[[Any], None] = getattr(loader, "check_known", lambda _: None)
         self._overrides: dict[str, Any] = {}
         self._directories: Sequence[str] = ()
         self._jinja: Any = None
 
     @property
+    def available_variables(self) -> Any:
+        """The variables that templates see."""
+        return self._variables
+
+    @available_variables.setter
+    def available_variables(self, variables: Mapping[str, Any]) -> None:
+        self._variables = variables
+
+    _available_variables = available_variables
+
+    @property
     def basedir(self) -> str:
         """The playbook's directory."""
-        return self._task_templar.basedir
+        return self._base.basedir
 
     @property
     def environment(self) -> Any:
         """A private copy of the Jinja environment. Delimiters or a search path set on it apply to this templar only."""
         if self._jinja is None:
-            self._jinja = copy.copy(self._task_templar.environment.jinja)
+            self._jinja = copy.copy(self._base.environment.jinja)
             self._jinja.loader = jinja2.FileSystemLoader(self._directories)
         return self._jinja
 
-    def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **context: Any) -> ActionTemplar:
+    def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **context: Any) -> PluginTemplar:
         """Return a copy of this templar with different variables, `searchpath` or Jinja options."""
         other = copy.copy(self)
         path = context.get("searchpath") or self._search_path()
@@ -113,12 +87,12 @@ class ActionTemplar(PluginTemplar):
         return other
 
     @contextmanager
-    def set_temporary_context(self, **context: Any) -> Generator[None]:
+    def set_temporary_context(self, **context: Any) -> Generator[PluginTemplar]:
         """Apply the changes of `copy_with_new_env` to this templar during the block."""
         before = dict(vars(self))
         vars(self).update(vars(self.copy_with_new_env(**context)))
         try:
-            yield
+            yield self
         finally:
             vars(self).update(before)
 
@@ -145,7 +119,7 @@ class ActionTemplar(PluginTemplar):
     def evaluate_expression(self, expression: str, **kwargs: Any) -> Any:
         """Return the value of a trusted expression. The keyword `local_variables` supplies additional variables."""
         if not may_be_evaluated(expression):
-            raise AnsibleTemplateError("the expression comes from untrusted data, so it is not evaluated")
+            raise TemplateTrustCheckFailedError("the expression comes from untrusted data, so it is not evaluated")
         return self._render_with(
             lambda templar: templar.with_vars(kwargs.get("local_variables") or {}).evaluate(expression)
         )
@@ -160,24 +134,33 @@ class ActionTemplar(PluginTemplar):
             raise AnsibleTemplateError(f"{expression!r} does not name a variable")
         return self.evaluate_expression(Trusted(expression), **kwargs)
 
+    def is_template(self, data: Any) -> bool:
+        """Whether a value holds a template."""
+        if may_be_evaluated(data):
+            return "{{" in data or "{%" in data
+        members: Any = data.values() if is_map(data) else data if is_listlike(data) else ()
+        return any(map(self.is_template, members))
+
+    is_possibly_template = is_template
+
     def _search_path(self) -> Sequence[str]:
         return self._directories if self._jinja is None else self._jinja.loader.searchpath
 
     def _options(self) -> dict[str, Any]:
-        shared = self._task_templar.environment.jinja
+        shared = self._base.environment.jinja
         current = {name: getattr(self._jinja or shared, name) for name in OPTIONS}
         return self._overrides | {name: value for name, value in current.items() if value != getattr(shared, name)}
 
     def _render_with(self, render: Callable[[Templar], Any]) -> Any:
-        templar = with_plugin_variables(
-            self._task_templar, touched_variables(self._variables), only=not isinstance(self._variables, TaskVars)
-        )
+        templar = with_plugin_variables(self._base, self._variables, only=True)
         for directory in reversed(self._search_path()):
             templar = templar.with_search_directory(directory)
         try:
             value = render(templar)
         except AuthorError as error:
             self._check(error)
+            if isinstance(getattr(error, "unknown", None), Placeholder):  # a plan must see this, not the plugin
+                raise
             kind = AnsibleUndefinedVariable if isinstance(error, UndefinedError) else AnsibleTemplateError
             raise kind(explain(error)) from error
         self._check(value)

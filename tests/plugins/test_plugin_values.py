@@ -1,0 +1,166 @@
+"""What plugins get: variables that are dicts, values that can be dumped, fresh globals, and the run's own names."""
+
+import json
+import re
+
+import pytest
+
+from pyplay.plugins.api.values import transform_to_native_types
+from pyplay.templating.sealed import DecryptedText
+
+TOOLS = "collections/ansible_collections/acme/tools"
+HANDLE = """
+    import copy, json, pickle, yaml
+
+    def handled(value, *path):
+        "What is at `path` after each way to copy or serialize `value`."
+        ways = (copy.copy, copy.deepcopy, dict, lambda v: v.copy(), lambda v: pickle.loads(pickle.dumps(v)),
+                lambda v: json.loads(json.dumps(v)), lambda v: yaml.safe_load(yaml.safe_dump(v)),
+                lambda v: yaml.safe_load(yaml.dump(v)))
+        found = set()
+        for way in ways:
+            member = way(value)
+            for key in path:
+                member = member[key]
+            found.add(str(member))
+        return sorted(found)
+"""
+
+
+def messages(done):
+    assert done.code == 0, done.out + done.err
+    return [json.loads(text) for text in re.findall(r'^    "msg": (.*)$', done.out, re.MULTILINE)]
+
+
+def test_variables_are_dicts_for_every_kind_of_plugin(pyplay):
+    pyplay.write(
+        {
+            "hosts": "one port='{{ base + 1 }}' base=80\n",
+            "module_utils/handle.py": HANDLE,
+            "filter_plugins/f.py": """
+                import jinja2
+                from ansible.module_utils.handle import handled
+                in_context = jinja2.pass_context(lambda context, name: handled(context[name], "one", "port"))
+                class FilterModule:
+                    def filters(self):
+                        return {"handled": handled, "in_context": in_context, "nested": lambda v: handled(v[0], "port")}
+                """,
+            "lookup_plugins/look.py": """
+                from ansible.errors import AnsibleUndefinedVariable
+                from ansible.module_utils.handle import handled
+                from ansible.plugins.lookup import LookupBase
+                from ansible.template import trust_as_template as trust
+                class LookupModule(LookupBase):
+                    def run(self, terms, variables=None):
+                        hosts, mine = variables["hostvars"], variables.copy()
+                        mine["item"] = 2
+                        templar = self._templar.copy_with_new_env(available_variables=mine)
+                        other = self._templar.copy_with_new_env(available_variables=hosts.raw_get("one"))
+                        try:
+                            self._templar.template(trust("{{ item }}"))
+                        except AnsibleUndefinedVariable:
+                            return [*handled(variables, "own"), templar.template(trust("{{ own * item }}")),
+                                    templar.evaluate_conditional(trust("item == 2")), "localhost" in hosts,
+                                    other.template(hosts.raw_get("one")["port"]), hosts["one"]["port"]]
+                """,
+            "action_plugins/act.py": """
+                from ansible.module_utils.handle import handled
+                from ansible.plugins.action import ActionBase
+                class ActionModule(ActionBase):
+                    def run(self, tmp=None, task_vars=None):
+                        return {"found": handled(task_vars, "hostvars", "one", "port")}
+                """,
+        }
+    )
+    tasks = """
+        - debug: {msg: "{{ hostvars | handled('one', 'port') }} {{ [hostvars.one] | nested }} {{ 'hostvars' | in_context }}"}
+        - debug: {msg: "{{ query('look') | join(' ') }}"}
+          vars: {own: "{{ 3 }}"}
+        - {act: , register: acted}
+        - debug: {msg: "{{ acted.found[0] }}"}
+        """
+    found = messages(pyplay.play(tasks, "-i", "hosts"))
+    assert found == ["['81'] ['81'] ['81']", "{{ 3 }} 6 True True 81 81", "81"]
+
+
+@pytest.mark.parametrize(("redact", "text"), [(True, "<redacted>"), (False, "opensesame")])
+def test_a_decrypted_value_becomes_a_native_string(redact, text):
+    (native,) = transform_to_native_types([DecryptedText("opensesame", None)], redact=redact)
+    assert (native, type(native)) == (text, str)
+
+
+def test_redirects_and_loaders_resolve_names_as_tasks_do(pyplay):
+    pyplay.write(
+        {
+            f"{TOOLS}/meta/runtime.yml": """
+                plugin_routing:
+                  filter: {joined: {redirect: ansible.builtin.path_join}, loud: {redirect: ansible.builtin.upper}}
+                  test: {like: {redirect: ansible.builtin.match}}
+                  lookup: {each: {redirect: ansible.builtin.items}}
+                  modules: {old: {redirect: acme.tools.new}, pong: {redirect: ansible.builtin.ping}}
+                """,
+            f"{TOOLS}/plugins/modules/new.py": "",
+            f"{TOOLS}/plugins/modules/package.py": "",
+            "filter_plugins/f.py": """
+                from ansible.plugins.loader import filter_loader, module_loader
+                def resolved(name, **options):
+                    return str(module_loader.find_plugin_with_context(name, **options).resolved_fqcn)
+                class FilterModule:
+                    def filters(self):
+                        return {"resolved": resolved, "through": lambda v, name: filter_loader.get(name).j2_function(v)}
+                """,
+        }
+    )
+    tasks = """
+        - debug: {msg: "{{ ['a', 'b'] | acme.tools.joined | acme.tools.loud }} {{ 'abc' is acme.tools.like('a.c') }}"}
+        - debug: {msg: "{{ query('acme.tools.each', [1, 2]) }} {{ 'x' | through('acme.tools.loud') }}"}
+        - debug: {msg: "{{ ['acme.tools.old', 'acme.tools.pong', 'package', 'sysctl', 'nope'] | map('resolved') | join(' ') }}"}
+        - debug: {msg: "{{ 'package' | resolved(collection_list=['acme.tools']) }}"}
+        """
+    assert messages(pyplay.play(tasks)) == [
+        "A/B True",
+        "[1, 2] X",
+        "acme.tools.new ansible.builtin.ping ansible.builtin.package ansible.posix.sysctl None",
+        "acme.tools.package",
+    ]
+
+
+def test_an_action_may_decline_check_mode_and_import_the_dumper_of_2_19(pyplay):
+    plugin = """
+        import yaml
+        from ansible._internal._yaml._dumper import AnsibleDumper
+        from ansible.errors import AnsibleActionNoCheckMode
+        from ansible.plugins.action import ActionBase
+        class ActionModule(ActionBase):
+            def run(self, tmp=None, task_vars=None):
+                raise AnsibleActionNoCheckMode(yaml.dump(self._task.args, Dumper=AnsibleDumper).strip())
+        """
+    pyplay.write({"action_plugins/announce.py": plugin})
+    tasks = "- {announce: {a: b}, register: r}\n- debug: {msg: '{{ r.msg }} {{ r is skipped }} {{ r is changed }}'}"
+    assert messages(pyplay.play(tasks, "--check")) == ["a: b False False"]
+
+
+def test_secret_options_and_secrets_from_other_processes_are_masked(pyplay):
+    pyplay.write(
+        {
+            "lookup_plugins/ask.py": """
+                DOCUMENTATION = "options: {token: {secret: true}}"
+                from ansible.plugins.lookup import LookupBase
+                class LookupModule(LookupBase):
+                    def run(self, terms, variables=None, **options):
+                        self.set_options(direct=options)
+                        return []
+                """,
+            "vars_plugins/keys.py": """
+                from ansible.module_utils.secrets import register_secret
+                from ansible.plugins.vars import BaseVarsPlugin
+                class VarsModule(BaseVarsPlugin):
+                    def get_vars(self, loader, path, entities):
+                        return {"key": register_secret("from-vars-plugin")}
+                """,
+        }
+    )
+    done = pyplay.play(
+        "- debug: {msg: \"{{ query('ask', token=token) }} {{ token }} {{ key }}\"}", "-e", "token=from-option"
+    )
+    assert messages(done) == ["[] ******** ********"]
