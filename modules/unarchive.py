@@ -491,8 +491,8 @@ def diff_line(member, destination):
 
 
 def apply_umask(mode):
-    """Return the mode that an unpacked file gets: tar applies the umask unless it runs as root."""
-    return mode if os.geteuid() == 0 else mode & ~current_umask()
+    """Return the mode that an unpacked file gets: only root's tar keeps special bits and ignores the umask."""
+    return mode if os.geteuid() == 0 else mode & 0o777 & ~current_umask()
 
 
 def _has_other_owner(member, file_stat, args):
