@@ -145,7 +145,7 @@ async def do(process: asyncssh.SSHClientProcess[bytes], call: dict[str, object])
 async def run(inventory: Path, workload: str) -> None:
     """Have all hosts do `workload`, concurrently."""
     hosts, common = hosts_of(inventory)
-    known_hosts = re.search(r"UserKnownHostsFile=(\S+)", common["ssh_common_args"]).group(1)
+    known_hosts = re.search(r'UserKnownHostsFile="?([^"\s]+)', common["ssh_common_args"]).group(1)
     login = {
         "username": common["user"],
         "client_keys": [asyncssh.read_private_key(common["ssh_private_key_file"])],

@@ -15,6 +15,7 @@ import argparse
 import asyncio
 import contextlib
 import os
+import shlex
 import signal
 import sys
 import warnings
@@ -267,6 +268,7 @@ class Fleet:
             await host.stop()
 
     def _inventory(self) -> str:
+        known_hosts = shlex.quote(f'UserKnownHostsFile="{self.known_hosts}"')  # split as a command line, then by ssh
         lines = ["[demo]"]
         lines += [f"{host.name} ansible_host=127.0.0.1 ansible_port={host.port}" for host in self.hosts]
         lines += [
@@ -274,7 +276,7 @@ class Fleet:
             "[demo:vars]",
             f"ansible_user={USER}",
             f"ansible_ssh_private_key_file={self.key_file}",
-            f"ansible_ssh_common_args=-F none -o UserKnownHostsFile={self.known_hosts} -o IdentityAgent=none",
+            f"ansible_ssh_common_args=-F none -o {known_hosts} -o IdentityAgent=none",
         ]
         return "\n".join(lines) + "\n"
 
