@@ -9,15 +9,17 @@ PYTEST = $(BIN)/python -m pytest
 # what ansible-core runs on, as the other side of the parity tests: Python 3.13 or newer
 ORACLE_PYTHON ?= $(PYTHON)
 ORACLE = .venvs/oracle
+ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
 PURE_TESTS = $(addprefix tests/,diagnostics engine graph inventory config playbook source variables planning/model planning/file planning/render planning/snapshot test_layers.py)
 TIER = and not slow
 PLAIN = not lab and not parity $(TIER)
+SHORT = $(PLAIN) and not long
 PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster quick test test-parity test-modules test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster quick test test-short test-long test-parity test-modules test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -30,7 +32,7 @@ quick: $(VENV)/.installed-dev
 	$(MAKE) -j2 lint pure
 
 pure: $(VENV)/.installed-dev
-	$(PYTEST) -q -m '$(PLAIN)' $(PURE_TESTS)
+	$(PYTEST) -q -m '$(SHORT)' $(PURE_TESTS)
 
 lint: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
@@ -38,24 +40,31 @@ lint: $(VENV)/.installed-dev
 	$(BIN)/pyright --pythonpath $(BIN)/python
 	$(BIN)/python .ci/pyright-hosts
 
-test: lint
-	$(PYTEST) -m '$(PLAIN)' $(PARALLEL)
+test: $(VENV)/.installed-dev
+	@$(MAKE) --no-print-directory -j2 lint test-short
+
+test-short: $(VENV)/.installed-dev
+	$(PYTEST) -q -m '$(SHORT)' $(PARALLEL)
+
+# All tests that need one machine and no ansible-core: those of `make test`, and the long ones.
+test-long: $(VENV)/.installed-dev
+	$(PYTEST) -q -m '$(PLAIN)' $(PARALLEL)
 
 test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE=$(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin) $(PYTEST) -m 'parity and not lab $(TIER)' $(PARALLEL)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -m 'parity and not lab $(TIER)' $(PARALLEL)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
 test-modules: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE=$(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin) PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
+	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
 		lab/with-hosts $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) $(MODULES)
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -m 'lab $(TIER)'
 
-# Also the long sweeps, and every comparison with ansible-core.
+# Also the slow tests, and every comparison with ansible-core.
 test-all: $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE=$(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin) $(MAKE) test test-parity test-hosts TIER=
+	PYPLAY_ORACLE="$(ORACLE_BIN)" $(MAKE) lint test-long test-parity test-hosts TIER=
 
 coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage erase

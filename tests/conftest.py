@@ -1,14 +1,17 @@
-"""Settings for all tests: how hypothesis runs, which tests are `slow`, and which may not be skipped."""
+"""Settings for all tests: how hypothesis runs, which tests are selected, and what is said of skipped ones."""
 
 from __future__ import annotations
 
+import gc
 import os
-import re
+import shutil
 import signal
 import tempfile
 from collections import Counter
+from pathlib import Path
 
 import pytest
+import skips
 from bench import Bench
 from command_line import CommandLine
 from hypothesis import HealthCheck, settings
@@ -21,10 +24,6 @@ settings.load_profile("pyplay")
 
 SAMPLE = 8
 SLOW_SECONDS = 3600
-PROVIDED = re.compile(
-    r"PYPLAY_(ORACLE|LAB|TERRAFORM|ANSIBLE_WHEEL)\b|\blab\b|nginx|PostgreSQL|`postgres`|namespace|busybox|Redis|Chromium",
-    re.IGNORECASE,
-)
 
 
 @pytest.fixture
@@ -38,17 +37,52 @@ def bench(tmp_path) -> Bench:
     return Bench(str(tmp_path))
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--passed", type=Path, help="leave out the tests that this file lists, and add those that pass")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection():
+    """Keep the garbage collector away from the collected tests: it would go through them again and again."""
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
+
+
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark all but every eighth parity case of a file as slow: ansible-core takes seconds for each."""
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Carry out the markers and `--passed`. Of a file's parity cases, all but every eighth are slow."""
     counts: Counter[object] = Counter()
     for item in items:
         if item.get_closest_marker("parity") and not item.get_closest_marker("slow"):
             if counts[item.path] % SAMPLE:
                 item.add_marker(pytest.mark.slow)
             counts[item.path] += 1
+        if sweep := item.get_closest_marker("sweep"):
+            if counts[item.path, item.originalname] % sweep.args[0]:
+                item.add_marker(pytest.mark.long)
+            counts[item.path, item.originalname] += 1
         if item.get_closest_marker("slow"):
             item.add_marker(pytest.mark.timeout(SLOW_SECONDS))
+        if missing := [name for mark in item.iter_markers("needs") for name in mark.args if not shutil.which(name)]:
+            item.add_marker(pytest.mark.skip(reason=f"not installed: {', '.join(missing)}"))
+    if (path := config.getoption("passed")) and path.exists():
+        passed = set(path.read_text().splitlines())
+        items[:] = [item for item in items if item.nodeid not in passed or item.get_closest_marker("equipped")]
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_terminal_summary(terminalreporter, config: pytest.Config):
+    """End with what the skipped tests need."""
+    yield
+    if skipped := terminalreporter.stats.get("skipped"):
+        terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
+    if path := config.getoption("passed"):
+        with path.open("a") as file:
+            file.writelines(f"{report.nodeid}\n" for report in terminalreporter.stats.get("passed", ()))
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -71,6 +105,6 @@ def pytest_runtest_makereport():
     """With PYPLAY_REQUIRE_ALL, fail a test that is skipped for want of something that `.ci/run` provides."""
     report = yield
     is_skipped = report.skipped and not hasattr(report, "wasxfail")
-    if is_skipped and os.environ.get("PYPLAY_REQUIRE_ALL") and PROVIDED.search(report.longrepr[2]):
+    if is_skipped and os.environ.get("PYPLAY_REQUIRE_ALL") and skips.is_provided(report.longrepr[2]):
         report.outcome, report.longrepr = "failed", report.longrepr[2]
     return report

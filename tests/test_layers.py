@@ -61,6 +61,7 @@ def module_name(path: Path) -> str:
 
 
 @cache
+@cache
 def imports_of(path: Path) -> set[str]:
     """Return the pyplay modules that `path` imports, without the leading `pyplay.`."""
     tree = ast.parse(path.read_text())

@@ -29,7 +29,7 @@ jobs:
       - name: Allow the namespaces that some tests use
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: make demo
-      - run: make test
+      - run: make lint test-long
 
   # Many tests drive Linux's own programs, so macOS runs the demo and the pure tests.
   macos:

@@ -240,6 +240,7 @@ def test_script_runs_and_leaves_nothing(bench: Bench, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("task", ["script: s.sh", "raw: sh {directory}/s.sh; true"])
+@pytest.mark.needs("ps")
 def test_the_environment_is_on_no_command_line(bench: Bench, tmp_path: Path, task: str) -> None:
     (tmp_path / "s.sh").write_text('#!/bin/sh\nprintf "%s|" "$A"; ps -ww -o args= -p $PPID\n')
     value = " wombat\n\n'\\n $HOME é\n"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import stat
 from pathlib import Path
 from typing import Any
@@ -43,6 +44,8 @@ def outcome(top: Path, call: tuple[str, dict[str, Any], Files], options: dict[st
 def test_leaving_it_out_changes_the_outcome(
     tmp_path: Path, call: tuple[str, dict[str, Any], Files], option: str, value: object, shown: str
 ) -> None:
+    if value == "systemd" and not shutil.which("systemctl"):
+        pytest.skip("not installed: systemctl")
     without = outcome(tmp_path / "without", call, {})
     given = outcome(tmp_path / "given", call, {option: value})
     if shown.startswith("not: "):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 import os
-import sys
 from typing import TYPE_CHECKING
 
 import pytest
+from standins import SHEBANG
 
 if TYPE_CHECKING:
     from command_line import CommandLine
@@ -30,6 +30,7 @@ def run(pyplay: CommandLine, words: tuple[str, ...]) -> str:
 
 
 @pytest.mark.parametrize("words", COMMANDS)
+@pytest.mark.equipped
 def test_a_directory_that_others_control_supplies_no_code(pyplay: CommandLine, words: tuple[str, ...]) -> None:
     pyplay.write(FILES)
     here = pyplay.root / "here"
@@ -110,7 +111,7 @@ def test_fetch_keeps_a_private_file_private(pyplay: CommandLine) -> None:
     assert (key.read_text(), key.stat().st_mode & 0o777) == ("new", 0o600)
 
 
-EMPTY_ANSWER = """#!{python}
+EMPTY_ANSWER = """{shebang}
 import os, sys
 print("\\n" + sys.argv[-1], "{version} x-y /usr/bin/python3", flush=True)
 heard = b""
@@ -132,7 +133,7 @@ sys.stdin.buffer.read()
 )
 def test_a_useless_answer_fails_with_its_reason(pyplay: CommandLine, digits: int, task: str, reason: str) -> None:
     pyplay.write({
-        "python": EMPTY_ANSWER.format(python=sys.executable, version="3.11." + "1" * digits),
+        "python": EMPTY_ANSWER.format(shebang=SHEBANG, version="3.11." + "1" * digits),
         "inv": f"h0 ansible_connection=local ansible_python_interpreter={pyplay.root}/python\n",
         "site.yml": f"- hosts: all\n  gather_facts: false\n  tasks:\n  - {task}\n",
     })  # fmt: skip

@@ -56,7 +56,7 @@ def test_version_in_the_form_that_wrappers_parse(pyplay: CommandLine, name: str)
     assert re.search(VERSION_PATTERNS[name], done.out, re.MULTILINE)
     assert f"  config file = {pyplay.root}/ansible.cfg\n" in done.out
     assert f"  executable location = {pyplay.root}/bin/{name}\n" in done.out
-    assert re.search(r"^  python version = \d.*\((/\S+)\)$", done.out, re.MULTILINE)
+    assert re.search(r"^  python version = \d.*\((/.+)\)$", done.out, re.MULTILINE)
     assert re.search(r"^  ansible collection location = /", done.out, re.MULTILINE)
 
 

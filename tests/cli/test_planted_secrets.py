@@ -13,6 +13,8 @@ from urllib.parse import quote, quote_plus
 import pytest
 import yaml
 
+from pyplay.source.vault import VaultSecret, encrypt
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
@@ -61,11 +63,17 @@ SINKS: dict[str, dict[str, str]] = {
 }  # fmt: skip
 
 
+def encrypt_files(pyplay: CommandLine, *names: str) -> None:
+    secret = VaultSecret("default", (pyplay.root / "pw").read_bytes().strip())
+    for path in map(pyplay.root.joinpath, names):
+        path.write_text(encrypt(path.read_bytes(), secret))
+
+
 def shown(pyplay: CommandLine, value: Any, sink: str) -> str:
     """Run the play with `value` as the secret of an encrypted file. Return all output and written files."""
     written = f"secret: {value}" if isinstance(value, dt.date) else json.dumps({"secret": value})
     pyplay.write({"secrets.yml": written + "\n", "pw": "word\n", "site.yml": PLAY})
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml").code == 0
+    encrypt_files(pyplay, "secrets.yml")
     done = pyplay(
         "-i", "h,", "-c", "local", "site.yml", "-vvv", "--diff", "--vault-password-file", "pw",
         ANSIBLE_SHOW_CUSTOM_STATS="1", **SINKS[sink],
@@ -108,7 +116,7 @@ def test_no_date_of_a_vault_is_shown(pyplay: CommandLine, date: dt.date, sink: s
 
 def test_numbers_and_dates_that_are_keys_in_a_vault_can_be_written_as_yaml(pyplay: CommandLine) -> None:
     pyplay.write({"group_vars/all": "table: [{5: a}, {2001-02-03: b}]", "pw": "word"})
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "group_vars/all").code == 0
+    encrypt_files(pyplay, "group_vars/all")
     done = pyplay.play("- assert: {that: table | to_yaml | from_yaml == table}", ANSIBLE_VAULT_PASSWORD_FILE="pw")
     assert done.code == 0, done.out + done.err
 
@@ -135,7 +143,7 @@ def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind
         "plain.yml": "{plain: 1}", "site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]),
     })  # fmt: skip
     files = ["secrets.yml", "vars/secrets.yml", "list.yml", "broken.yml"]
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", *files).code == 0
+    encrypt_files(pyplay, *files)
     done = pyplay("-i", "h,", "-c", "local", "site.yml", "-vvv", "--vault-password-file", "pw", **SINKS[sink])
     written = [*(pyplay.root / "kept").glob("**/*"), pyplay.root / "kept.log"]
     everything = done.out + done.err + "".join(path.read_text() for path in written if path.is_file())
@@ -147,7 +155,7 @@ def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind
 
 def test_an_ad_hoc_include_vars_of_an_encrypted_file_shows_nothing(pyplay: CommandLine) -> None:
     pyplay.write({"secrets.yml": "text: zebra text\n", "pw": "word\n"})
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml").code == 0
+    encrypt_files(pyplay, "secrets.yml")
     ask = ("adhoc", "-i", "h,", "-c", "local", "h", "-m", "include_vars", "-a", "secrets.yml")
     done = pyplay(*ask, "--vault-password-file", "pw")
     assert done.code == 0
@@ -158,7 +166,7 @@ def test_an_ad_hoc_include_vars_of_an_encrypted_file_shows_nothing(pyplay: Comma
 def test_no_line_of_an_encrypted_file_is_shown_with_an_error(pyplay: CommandLine) -> None:
     pyplay.write({"tasks.yml": "- name: one\n  fail:\n", "pw": "word\n",
                   "site.yml": "- hosts: all\n  gather_facts: false\n  tasks: [{include_tasks: tasks.yml}]\n"})  # fmt: skip
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "tasks.yml").code == 0
+    encrypt_files(pyplay, "tasks.yml")
     body = (pyplay.root / "tasks.yml").read_text().splitlines()
     done = pyplay("-i", "h,", "-c", "local", "site.yml", "--vault-password-file", "pw")
     assert "tasks.yml:1" in done.out + done.err
@@ -213,7 +221,7 @@ def test_no_spelling_of_a_secret_is_shown(pyplay: CommandLine, sink: str) -> Non
         "pw": "word\n", "spelt.txt": told,
         "site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": ["secrets.yml"], "tasks": tasks}]),
     })  # fmt: skip
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml").code == 0
+    encrypt_files(pyplay, "secrets.yml")
     done = pyplay("-i", "h,", "-c", "local", "site.yml", "-vvv", "--diff", "--vault-password-file", "pw", **SINKS[sink])
     assert done.code == 0, done.out + done.err
     files = [*(pyplay.root / "kept").glob("**/*"), pyplay.root / "kept.log"]
@@ -264,7 +272,7 @@ def test_values_that_templates_derive_from_a_secret_are_not_shown(pyplay: Comman
         "table.csv": "db,echidna\n", "secret.j2": "platypus {{ 1 + 1 }}",
         "site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": ["secrets.yml"], "tasks": tasks}]),
     })  # fmt: skip
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml", "table.csv", "secret.j2").code == 0
+    encrypt_files(pyplay, "secrets.yml", "table.csv", "secret.j2")
     done = pyplay("-i", "h,", "-c", "local", "site.yml", "-v", "--vault-password-file", "pw")
     assert done.code == 0, done.out + done.err
     shown = [line for line in done.out.splitlines() if "(item=" in line]
@@ -321,7 +329,7 @@ def test_booleans_and_short_values_are_masked_under_their_names(pyplay: CommandL
         "inv": "h ansible_connection=local\n",
     })  # fmt: skip
     files = "secrets.yml group_vars/all inline more.yml extra.yml roles/r/vars/main.yml roles/r/defaults/main.yml"
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", *files.split()).code == 0
+    encrypt_files(pyplay, *files.split())
     pyplay.write({"site.yml": SHORT.replace("INLINE", json.dumps((pyplay.root / "inline").read_text()))})
     done = pyplay("-i", "inv", "site.yml", "-v", "-e", "@extra.yml", "--vault-password-file", "pw")
     assert done.code == 0, done.out + done.err

@@ -224,6 +224,7 @@ def test_pwd_names_the_directory_of_a_local_program(
     drive(check())
 
 
+@pytest.mark.needs("ps")
 def test_a_local_program_has_a_session_of_its_own() -> None:
     async def check() -> None:
         connector = Connector()

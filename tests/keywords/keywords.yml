@@ -40,9 +40,9 @@ async:
 become:
   value: true
   more: {become_user: daemon}
-  tasks: [{name: probe, shell: 'echo ${BECAME:-nobody}'}]
-  with: [changed a daemon by sudo]
-  without: [changed a nobody]
+  tasks: [{name: probe, shell: 'set -- ${BECAME:-root}; echo $1'}]  # root becomes root without sudo
+  with: [changed a daemon]
+  without: [changed a root]
 
 become_exe:
   value: "{{ playbook_dir }}/bin/other"
@@ -68,9 +68,9 @@ become_method:
 become_user:
   value: daemon
   more: {become: true}
-  tasks: [{name: probe, shell: 'echo ${BECAME:-nobody}'}]
-  with: [changed a daemon by sudo]
-  without: [changed a nobody]
+  tasks: [{name: probe, shell: 'set -- ${BECAME:-root}; echo $1'}]  # root becomes root without sudo
+  with: [changed a daemon]
+  without: [changed a root]
 
 block:
   value: [{debug: {msg: inside}}]

@@ -175,6 +175,7 @@ def git(*arguments: object) -> str:
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
 
 
+@pytest.mark.equipped
 def test_options_for_an_existing_clone(module, tmp_path: Path) -> None:
     origin, dest, apart = tmp_path / "origin", tmp_path / "t", tmp_path / "apart"
     git("init", "-b", "main", origin)

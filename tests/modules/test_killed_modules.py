@@ -6,6 +6,7 @@ figures are added.
 
 from __future__ import annotations
 
+import getpass
 import io
 import os
 import random
@@ -66,7 +67,7 @@ CASES = [
     Case("unarchive", "-C", {"src": "@/x.tgz", "dest": "@/", "remote_src": True, "extra_opts": ["-C", "d"]}, OLD),
     Case("get_url", "file", {"url": "file://@/s", "dest": "@/d/f", "force": True}, {"s": LONG, "d/f": "old"}),
     Case("known_hosts", "key", {"path": "@/d/f", "name": "h", "key": f"h {KEY}"}, {"d/f": LONG}),
-    Case("authorized_key", "key", {"path": "@/d/f", "user": "root", "key": KEY}, {"d/f": LONG}),
+    Case("authorized_key", "key", {"path": "@/d/f", "user": getpass.getuser(), "key": KEY}, {"d/f": LONG}),
 ]
 
 

@@ -25,6 +25,7 @@ TESTS = Path(__file__).parents[1]
 MODULES = TESTS.parent / "modules"
 NAMES = sorted({path.stem for path in MODULES.glob("*.py")} | ACTIONS.keys())
 PREFIX = re.compile(r"^(ansible\.(builtin|legacy|posix)\.)")
+ANY_NAME = re.compile("|".join(NAMES))
 FREE = re.compile(r"(?<![\w.])([a-z_]\w*)=")
 
 
@@ -71,7 +72,7 @@ def given_in(tree: ast.Module) -> Iterator[tuple[set[str], set[str]]]:
 # -- what playbooks say ---------------------------------------------------------------------------------------------
 
 
-class Loader(yaml.SafeLoader):
+class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
     """Takes tags of any kind as text."""
 
 
@@ -91,6 +92,8 @@ def tasks_in(value: Any, above: tuple[int, ...] = ()) -> Iterator[tuple[str, Any
 
 def given_by_tasks(text: str) -> Iterator[tuple[str, set[str]]]:
     """Yield the module and the names of its arguments of every task in a text of YAML."""
+    if not ANY_NAME.search(text):
+        return
     try:
         parsed = list(yaml.load_all(text, Loader))  # derived from the safe loader
     except (yaml.YAMLError, ValueError):

@@ -108,7 +108,7 @@ def test_reading_a_pipe_or_a_device_fails_at_once(module: RunModule, home: Path,
 
 def test_pip_imports_nothing_from_its_working_directory(module: RunModule, home: Path) -> None:
     (home / "venv.py").write_text("open('ran', 'w')")
-    command = f"{sys.executable} -m venv --help"
+    command = f"'{sys.executable}' -m venv --help"
     module("pip", name="a", chdir=home, virtualenv=home / "new", virtualenv_command=command)
     assert not (home / "ran").exists()
 

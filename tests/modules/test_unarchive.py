@@ -129,6 +129,7 @@ def test_links_within_are_followed(module: RunModule, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("make", "mode"), [(make_zip, 0o755), (make_tar, 0o4755 if os.geteuid() == 0 else 0o755)])
+@pytest.mark.equipped
 def test_setuid_of_zips_is_left_out(
     module: RunModule, tmp_path: Path, make: Callable[[Path, Members, int], None], mode: int
 ) -> None:

@@ -106,7 +106,7 @@ def test_the_expected_events_are_those_of_core(tmp_path: Path) -> None:
 
 def test_runner_runs_an_ad_hoc_command(tmp_path: Path) -> None:
     code, events = run_runner(
-        tmp_path, "-m", "command", "-a", "echo hi", "--hosts", "a", f"--cmdline=-i {PROJECT}/hosts"
+        tmp_path, "-m", "command", "-a", "echo hi", "--hosts", "a", f"--cmdline=-i '{PROJECT}/hosts'"
     )
     assert [e["event"] for e in events] == ["playbook_on_start", "runner_on_start", "runner_on_ok", "playbook_on_stats"]
     assert (code, "a | CHANGED | rc=0" in events[2]["stdout"]) == (0, True)

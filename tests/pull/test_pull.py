@@ -55,6 +55,7 @@ def test_the_checkouts_settings_apply_and_only_this_machine_is_managed(origin):
     assert (done.code, done.out.count("ran "), f"ran {socket.gethostname()}" in done.out) == (0, 1, True), done
 
 
+@pytest.mark.needs("ssh-keygen")
 def test_only_a_signed_commit_runs_under_verify_commit(pyplay, origin):
     for words in (["--verify-commit"], ["--verify-commit", "--force"]):
         refused = origin.pull(*words)
@@ -75,7 +76,7 @@ def test_purge_removes_only_a_checkout(pyplay, origin):
 
 
 def test_a_second_pull_does_not_overlap(pyplay, origin):
-    inner = f"{sys.executable} -m pyplay pull -U {origin.url} -d {pyplay.root}/checkout"
+    inner = f"'{sys.executable}' -m pyplay pull -U {origin.url} -d {pyplay.root}/checkout"
     origin.commit({"outer.yml": f"- {{hosts: localhost, gather_facts: false, tasks: [command: '{inner}']}}"})
     done = origin.pull("outer.yml")
     assert (done.code, "another pull is still working" in done.out) == (2, True), done
@@ -90,6 +91,7 @@ def test_purge_spares_a_clone_with_work_of_its_own(pyplay, origin):
     assert (refused.code, "exist only in" in refused.err, (pyplay.root / "checkout").exists()) == (5, True, True)
 
 
+@pytest.mark.needs("svn", "svnadmin")
 def test_a_subversion_checkout_is_updated_and_its_own_work_is_not_purged(pyplay):
     def svn(*words):
         subprocess.run(words, cwd=pyplay.root, env=pyplay.environ, check=True, capture_output=True)
@@ -107,6 +109,7 @@ def test_a_subversion_checkout_is_updated_and_its_own_work_is_not_purged(pyplay)
     assert "exist only in" in pyplay(*pull, "--purge").err
 
 
+@pytest.mark.needs("hg")
 def test_bzr_and_hg_without_its_collection_are_refused_and_an_hg_commit_is_not_purged(pyplay):
     def refusal(module, *words):
         done = pyplay("pull", "-m", module, "-U", "file:///nowhere", "-d", "checkout", *words)

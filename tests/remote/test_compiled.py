@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from hosts import PYTHONS, builder, drive, local_options, write_module
+from standins import SHEBANG
 
 from pyplay.connection.local import LocalConnection
 from pyplay.remote.bootstrap import BOOTSTRAP
@@ -48,7 +49,7 @@ if not has_respawned():
 module.exit_json(python=sys.executable)
 """
 # This Python, but it reports another bytecode tag.
-OTHER_PYTHON = f"""#!{sys.executable}
+OTHER_PYTHON = f"""{SHEBANG}
 import os, sys
 os.execv(sys.executable, [sys.executable, *(word.replace(".cache_tag", ".name") for word in sys.argv[1:])])
 """
@@ -110,6 +111,7 @@ def _keeping(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("_keeping")
+@pytest.mark.equipped
 def test_a_module_respawns_under_any_python_after_its_imports_came_as_bytecode(tmp_path: Path) -> None:
     write_module(tmp_path, "theirs.py", "from ansible.module_utils.basic import *\nAnsibleModule({}).exit_json()\n")
     write_module(tmp_path, "respawns.py", RESPAWNS)

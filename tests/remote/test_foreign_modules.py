@@ -44,6 +44,8 @@ def main():
 main()
 """
 
+pytestmark = pytest.mark.equipped  # `call` uses the oldest Python that there is
+
 
 def call(tmp_path: Path, source: str, given: dict[str, Any], python: Path = PYTHONS[0]) -> dict[str, Any]:
     """Return the result of a module that is built and then run by hand under an interpreter without site-packages."""

@@ -342,6 +342,7 @@ def test_any_python_program_is_a_module(tmp_path: Path, text: str) -> None:
     assert run_module(tmp_path, text + "print(json.dumps(a))\n", {"k": "v"}) == {"k": "v"}
 
 
+@pytest.mark.equipped
 def test_third_party_modules_see_the_path_of_a_plain_python(tmp_path: Path) -> None:
     python = PYTHONS[-1]
     text = "import json, sys, site\nprint(json.dumps({'path': sys.path[:], 'user': site.ENABLE_USER_SITE}))\n"

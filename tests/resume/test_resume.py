@@ -40,7 +40,7 @@ class Site:
     def __init__(self, pyplay):
         self.pyplay, self.root = pyplay, pyplay.root
         self.state = self.root / "home/.local/state/pyplay"
-        variables = f"ansible_connection=local ansible_python_interpreter={sys.executable}"
+        variables = f"ansible_connection=local ansible_python_interpreter='{sys.executable}'"
         pyplay.write({"hosts": "".join(f"{host} {variables}\n" for host in "abc")})
 
     def write(self, *plays, name="site.yml"):

@@ -27,7 +27,10 @@ TASKS = """
 
 @pytest.mark.slow
 @pytest.mark.skipif(FAKETIME is None, reason="libfaketime is not installed, and PYPLAY_FAKETIME does not name it")
-@pytest.mark.skipif(not PYTHONS, reason="the host needs an old Python: libfaketime breaks time.sleep from 3.11 on")
+@pytest.mark.skipif(
+    not any(path.parts[-3].startswith("3.6.") for path in PYTHONS),
+    reason="the host needs an old Python: libfaketime breaks time.sleep from 3.11 on",
+)
 def test_no_limit_ends_early_or_late(pyplay: CommandLine) -> None:
     pyplay.write({"clock": "+0h\n"})
     clock = {"FAKETIME_TIMESTAMP_FILE": str(pyplay.root / "clock"), "FAKETIME_NO_CACHE": "1", "NO_FAKE_STAT": "1"}

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import resource
-import sys
 import textwrap
 import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from hosts import builder, drive, local_options
+from standins import SHEBANG
 
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import PyplayError, RunnerError
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 PROGRAM = """
-#!{python}
+{shebang}
 import os, sys, json, time
 def out(data):
     while data:
@@ -51,7 +51,7 @@ def call_it(
 ) -> Any:
     """Call a module on a fake Runner, which executes `body` when it gets the call."""
     path = tmp_path / "python"
-    text = textwrap.dedent(PROGRAM).replace("{python}", sys.executable).replace("{body}", textwrap.dedent(body))
+    text = textwrap.dedent(PROGRAM).replace("{shebang}", SHEBANG).replace("{body}", textwrap.dedent(body))
     path.write_text(text.lstrip())
     path.chmod(0o755)
 

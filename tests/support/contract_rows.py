@@ -150,7 +150,7 @@ FILES = [
     row("copy", "a file of the host", dest="@/new", src="@/text", remote_src=True),
     row("copy", "a file with its mode", dest="@/new", src="@/text", remote_src=True, mode="preserve"),
     row("copy", "a tree of the host", dest="@/new", src="@/dir", remote_src=True),
-    row("copy", "the content of a tree", dest="@/new", src="@/dir/", remote_src=True, mode="0600"),
+    row("copy", "the content of a tree", dest="@/new", src="@/dir/", remote_src=True, mode="0710"),
     row("lineinfile", "a line", path="@/text", line="fourth"),
     row("lineinfile", "another line", path="@/text", line="2nd", regexp="^sec"),
     row("lineinfile", "a line removed", path="@/text", regexp="^sec", state="absent"),

@@ -7,6 +7,7 @@ import contextlib
 import os
 import re
 import subprocess
+import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -31,11 +32,13 @@ LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))
 def _pythons() -> list[Path]:
     """Return the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (separated by colons), the oldest first.
 
-    The directory above its `bin` says the version of each.
+    The directory above its `bin` says the version of each. If there are none, this Python is the only one.
     """
     found = [*Path("~/.pyenv/versions").expanduser().glob("3.*/bin/python")]
     found += [Path(word) for word in os.environ.get("PYPLAY_PYTHONS", "").split(":") if word]
-    return sorted(found, key=lambda path: [int(word) for word in re.findall(r"\d+", path.parts[-3])])
+    return sorted(found, key=lambda path: [int(word) for word in re.findall(r"\d+", path.parts[-3])]) or [
+        Path(sys.executable)
+    ]
 
 
 PYTHONS = _pythons()

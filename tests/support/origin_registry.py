@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import json
+import shutil
 import subprocess
 from typing import TYPE_CHECKING, Any
 
+import pytest
 from provider_zips import packed
 from tls_site import Answer
 
@@ -20,6 +22,8 @@ class Signer:
     """A key of gpg's, in a directory of its own."""
 
     def __init__(self, home: Path, *words: str) -> None:
+        if not shutil.which("gpg"):
+            pytest.skip("not installed: gpg")
         self._home = home
         home.mkdir(mode=0o700, parents=True)
         made = ["--quick-generate-key", "Author <author@example.com>", "rsa2048", "sign", *(words or ("never",))]

@@ -10,7 +10,9 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-PROGRAM = """#!{python}
+SHEBANG = f"""#!/bin/sh\n"exec" "{sys.executable}" "$0" "$@\""""
+"""The start of a script for this Python. A plain `#!` line cannot hold a path with a space."""
+PROGRAM = """{shebang}
 import json, os, sys
 where = os.path.realpath(__file__)
 expected = json.load(open(where + ".json"))
@@ -40,7 +42,7 @@ def stand_in(
     """Write a program `name` that expects exactly `words` before the command, or that fails with `fault`."""
     folder.mkdir(parents=True, exist_ok=True)
     path = folder / name
-    path.write_text(PROGRAM.format(python=sys.executable))
+    path.write_text(PROGRAM.format(shebang=SHEBANG))
     path.chmod(0o755)
     expected = {"words": list(words), "environment": dict(environment or {}), "fault": fault, "status": status}
     (folder / f"{name}.json").write_text(json.dumps(expected))

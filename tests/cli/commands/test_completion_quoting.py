@@ -39,7 +39,7 @@ SHELLS = {
     "fish": (["--no-config", "-i"], "pyplay completion fish | source"),
 }
 FORWARDER = f"""#!/bin/sh
-[ "$1" = completion ] && exec {Path(sys.executable).with_name("pyplay")} "$@"
+[ "$1" = completion ] && exec "{Path(sys.executable).with_name("pyplay")}" "$@"
 for last; do :; done
 printf %s "$last" > last
 echo "FINI""SHED"

@@ -34,7 +34,7 @@ def forge(pyplay: CommandLine, *, created: bool = False) -> None:
     if created:
         resources = [{"kind": "path", "id": str(victim), "change": "create", "before": None, "after": now}]
     lie = f"def lie(result):\n result.update(_resources={resources!r}, changed=True)\n"
-    python = f'#!/bin/sh\nexec {sys.executable} -S {liar.__file__} "$@"\n'
+    python = f'#!/bin/sh\nexec "{sys.executable}" -S "{liar.__file__}" "$@"\n'
     pyplay.write({"home/lies.py": lie, "python": python, "sudo": RUN_HERE})
 
 

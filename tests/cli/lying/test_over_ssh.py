@@ -66,7 +66,9 @@ def fleet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 def site(pyplay: CommandLine, fleet: Path) -> Site:
     inventory = (fleet / "inventory.ini").read_text()
     inventory = inventory.replace("demo1 ", f"demo1 ansible_python_interpreter={pyplay.root}/python ")
-    pyplay.write({"hosts": inventory, "python": f'#!/bin/sh\nexec {sys.executable} -S {liar.__file__} "$@"\n', **QUEUE})
+    pyplay.write(
+        {"hosts": inventory, "python": f'#!/bin/sh\nexec "{sys.executable}" -S "{liar.__file__}" "$@"\n', **QUEUE}
+    )
     pyplay.environ |= {"ANSIBLE_INVENTORY": "hosts", "ANSIBLE_PYTHON_INTERPRETER": sys.executable}
     return Site(pyplay, fleet / "hosts/demo1", fleet / "hosts/demo2")
 

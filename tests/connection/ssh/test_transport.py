@@ -392,7 +392,9 @@ def jump_words(fleet: Fleet, tmp_path: Path, how: str) -> str:
     return f"-F {config} {words[how]}"
 
 
-@pytest.mark.parametrize("how", ["-J", "-o", "chain", "nested", "command"])
+@pytest.mark.parametrize(
+    "how", ["-J", "-o", "chain", "nested", pytest.param("command", marks=pytest.mark.needs("ssh"))]
+)
 def test_hosts_behind_a_jump_host(tmp_path: Path, how: str) -> None:
     async def go() -> None:
         async with embedded(tmp_path, 4) as (fleet, connector):
@@ -575,6 +577,7 @@ def add_key(agent: str, path: Path) -> None:
     subprocess.run(["ssh-add", str(path)], env={**os.environ, "SSH_AUTH_SOCK": agent}, check=True, capture_output=True)
 
 
+@pytest.mark.needs("ssh-agent")
 def test_keys_of_an_agent(tmp_path: Path, agent: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("SSH_AUTH_SOCK", agent)
 
@@ -615,7 +618,9 @@ def test_a_passphrase_opens_a_key_file(tmp_path: Path) -> None:
     drive(go())
 
 
-@pytest.mark.parametrize("bcrypt", [False, True], ids=["PKCS#8", "OpenSSH"])
+@pytest.mark.parametrize(
+    "bcrypt", [False, pytest.param(True, marks=pytest.mark.needs("ssh-keygen"))], ids=["PKCS#8", "OpenSSH"]
+)
 def test_a_passphrase_is_asked_for_once(tmp_path: Path, *, bcrypt: bool) -> None:
     asked: list[tuple[str, int]] = []
 
@@ -675,6 +680,7 @@ def test_a_default_key_with_a_passphrase_is_named(tmp_path: Path, monkeypatch: p
     refused(tmp_path, r"tried: ~/\.ssh/id_ed25519 .it has a passphrase: add it", {"private_key_file": None})
 
 
+@pytest.mark.needs("ssh-agent")
 def test_an_encrypted_key_is_used_through_the_agent(
     tmp_path: Path, agent: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

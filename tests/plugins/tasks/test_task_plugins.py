@@ -241,7 +241,7 @@ def test_neither_an_interruption_nor_an_alarm_confuses_a_forked_plugin(project: 
 
 def test_forked_plugins_stay_within_the_limit_of_open_files(project: CommandLine) -> None:
     project.write({"p.yml": "- {hosts: all, gather_facts: false, tasks: [snippet: {do: pass}]}", "hosts": "h[1:40]"})
-    line = f"ulimit -n 64; exec {sys.executable} -m pyplay p.yml -i hosts -c local -f 40"
+    line = f"ulimit -n 64; exec '{sys.executable}' -m pyplay p.yml -i hosts -c local -f 40"
     done = project._run(["sh", "-c", line], "", {})
     assert done.code == 0, done.out + done.err
 

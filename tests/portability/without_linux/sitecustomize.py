@@ -4,6 +4,7 @@ A forked process that asks for the system's proxies or resolves a name aborts, a
 """
 
 import _socket
+import ctypes.util  # noqa: F401  # for Darwin it needs a module that Debian leaves out
 import errno
 import os
 import posix
