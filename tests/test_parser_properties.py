@@ -66,6 +66,7 @@ def test_any_ini_inventory_is_read_or_refused_at_a_line(text):
     assert all(1 <= line <= text.count("\n") + 1 for line in lines)
 
 
+@pytest.mark.long
 @seeded
 @given(st.dictionaries(NAMES, st.dictionaries(NAMES, st.integers())), st.sampled_from([" ", "\t", "  ", "\xa0"]))
 def test_spacing_and_comments_do_not_change_an_ini_inventory(hosts, space):

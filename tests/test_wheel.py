@@ -8,6 +8,8 @@ import sys
 import venv
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[1]
 PLAY = """
 - hosts: localhost
@@ -21,6 +23,7 @@ PLAY = """
 """
 
 
+@pytest.mark.long
 def test_an_installed_wheel_runs_a_playbook(tmp_path: Path) -> None:
     pip = [sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check"]
     subprocess.run([*pip, "wheel", "--no-deps", "-w", str(tmp_path), str(ROOT)], check=True, timeout=300)

@@ -45,6 +45,7 @@ def state_of(top):
     )
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize(
     ("options", "keywords", "blocked"),
     [

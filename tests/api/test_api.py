@@ -33,6 +33,7 @@ def project(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
 
 
+@pytest.mark.long
 def test_calls_overlap_beside_an_event_loop_and_leave_the_program_alone(tmp_path, capfd):
     events, handlers = [], [signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)]
 
@@ -59,6 +60,7 @@ def test_calls_overlap_beside_an_event_loop_and_leave_the_program_alone(tmp_path
     assert handlers == [signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)]
 
 
+@pytest.mark.long
 def test_the_example_of_the_manual_plans_and_applies_once(tmp_path, capsys):
     exec(re.search(r"```python\n(.*?)```", MANUAL, re.DOTALL)[1], {})
     assert (tmp_path / "port").read_text() == "8080"
@@ -74,6 +76,7 @@ def test_an_invalid_playbook_raises_with_its_place(tmp_path):
     assert raised.value.exit_code == 4
 
 
+@pytest.mark.long
 def test_an_exception_of_the_callback_or_an_event_cancels_the_run(tmp_path):
     tasks = "[{command: sleep 200}, {file: {path: late, state: touch}}]"
     (tmp_path / "site.yml").write_text(f"- {{hosts: all, gather_facts: false, tasks: {tasks}}}")

@@ -51,6 +51,7 @@ def without_times(text):
     return re.sub(r'"(start|end|delta)": "[^"]*"|^[\d :,-]+ p=.*?\| | \*{4,}| +$', "", text, flags=re.MULTILINE)
 
 
+@pytest.mark.long
 def test_a_failure_is_shown_once_as_text_and_the_log_keeps_its_form(pyplay):
     screen = screen_of(pyplay, *PYPLAY, *WORDS, ANSIBLE_LOG_PATH="terminal.log")
     text = re.sub(r"^ *(-->|\d* *\|).*\n|  cmd: .*\n", "", screen, flags=re.MULTILINE).replace(str(pyplay.root), "")
@@ -91,6 +92,7 @@ def test_unreachable_hosts_are_folded_despite_their_addresses(pyplay):
     assert ": 2 unreachable" in screen
 
 
+@pytest.mark.long
 def test_equal_failures_of_an_ad_hoc_command_are_folded_only_for_a_person(pyplay):
     command = "echo no {{ 'disk' if inventory_hostname == 'web3' else inventory_hostname }}; exit 3"
     words = ("web1:web2:web3:web4", "-i", "hosts", "-f", "1", "-m", "shell", "-a", command)
@@ -107,6 +109,7 @@ def test_equal_failures_of_an_ad_hoc_command_are_folded_only_for_a_person(pyplay
     assert screen_of(pyplay, str(pyplay.root / "bin/ansible"), *words) == piped.strip("\n")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["pyplay", "ansible-playbook"])
 def test_ansibles_name_or_a_chosen_callback_keeps_the_output_of_a_pipe(pyplay, name):
     environ = {"ANSIBLE_STDOUT_CALLBACK": "default"} if name == "pyplay" else {}

@@ -10,6 +10,8 @@ import sys
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+import pytest
+
 from pyplay.report.masking import mask_value
 
 if TYPE_CHECKING:
@@ -97,6 +99,7 @@ def test_secrets_in_keys_are_masked_like_others() -> None:
     assert mask_value({"*": "a", "*_lines": ["a"], "wombat": 1}, mask) == {"*": 1, "*_lines": ["a"]}
 
 
+@pytest.mark.long
 def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"home": "/$TOKEN", "url": "rsync://wombat"})
     rsync = '#!/bin/sh\necho "$*" >> sent\ncase "$*" in *:/hang) sleep 600;; *:/flood) exec cat /dev/zero >&2;; esac\n'
@@ -122,6 +125,7 @@ def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLi
     assert "it wrote more than" in done.out
 
 
+@pytest.mark.long
 def test_neither_prompts_nor_failures_on_standard_error_control_the_terminal(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"word": "\x1b]0;title\x07"})
     tasks = [{"evil": {}}, {"pause": {"prompt": "{{ word }}", "seconds": 1}}, {"fail": {}, "loop": ["{{ word }}"]}]

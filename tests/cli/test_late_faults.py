@@ -52,6 +52,7 @@ def test_extra_vars_may_be_empty(word: str) -> None:
     assert parse_extra_vars([word, "a=1"]) == {"a": "1"}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("files", "circle"),
     [

@@ -29,6 +29,7 @@ def waits(name, file="go", more=""):
     return f'{{name: {name}, shell: "{shell_wait(file)}", {more}}}'
 
 
+@pytest.mark.long
 def test_the_view_tells_what_the_slowest_hosts_are_doing_and_leaves_nothing_behind(pyplay):
     prepare(
         pyplay,
@@ -56,6 +57,7 @@ def test_the_view_tells_what_the_slowest_hosts_are_doing_and_leaves_nothing_behi
     assert not re.search(rb"\x1b\[[\d;]*m|\x1b\[\?25l", terminal.written), "a colour, or a hidden cursor"
 
 
+@pytest.mark.long
 def test_a_stopped_or_background_run_leaves_the_terminal_to_the_shell(pyplay):
     prepare(pyplay, waits("First"), waits("Second", "done"))
     environ = pyplay.environ | {"PS1": "$ "}
@@ -76,6 +78,7 @@ def test_a_stopped_or_background_run_leaves_the_terminal_to_the_shell(pyplay):
         assert "(run " not in terminal.text
 
 
+@pytest.mark.long
 def test_a_host_that_does_not_answer_is_pointed_out(pyplay):
     # The shell's parent is the module, whose parent is the Runner.
     command = f"cut -d' ' -f4 /proc/$PPID/stat > pid.new; mv pid.new pid; {shell_wait('go')}"
@@ -93,6 +96,7 @@ def test_a_host_that_does_not_answer_is_pointed_out(pyplay):
         assert terminal.finish()[0] == 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("words", "keywords", "name"),
     [
@@ -112,6 +116,7 @@ def test_other_kinds_of_run_have_the_view(pyplay, words, keywords, name):
     assert (code, "(run " in screen) == (0, False)
 
 
+@pytest.mark.long
 def test_ctrl_c_removes_the_view_and_the_totals_say_so(pyplay):
     prepare(pyplay, waits("Wait"))
     with start(pyplay, "site.yml") as terminal:
@@ -121,6 +126,7 @@ def test_ctrl_c_removes_the_view_and_the_totals_say_so(pyplay):
     assert (code, "(run " in screen, ": 2 interrupted\n" in screen) == (99, False, True), screen
 
 
+@pytest.mark.long
 def test_a_rollout_has_the_view(tmp_path):
     site = Site(tmp_path)
     site.write({"app/site.yml": f"[{{hosts: all, gather_facts: false, tasks: [{waits('Wait', tmp_path / 'go')}]}}]"})
@@ -138,6 +144,7 @@ def test_a_pipe_does_not_import_rich(pyplay):
     assert not re.search(r"\| +(rich|pyplay.report.live|pyplay.templating.operands)\b", done.err)
 
 
+@pytest.mark.long
 def test_typing_ahead_leaves_no_stale_view_and_a_rescued_failure_is_not_summed_up(pyplay):
     prepare(pyplay, waits("Wait"), "{block: [fail: {msg: handled}], rescue: [ping: ]}", "{fail: {msg: real}}")
     with start(pyplay, "site.yml") as terminal:

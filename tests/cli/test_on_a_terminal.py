@@ -82,6 +82,7 @@ def ended_on_a_terminal(
     return code, written.decode().replace("\r\n", "\n")
 
 
+@pytest.mark.long
 def test_the_progress_line_makes_room(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(PLAY)
     (tmp_path / "hosts").write_text("one ansible_connection=local\ntwo ansible_connection=local\n")
@@ -143,6 +144,7 @@ INTERRUPTING = {
 }
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize("case", INTERRUPTING)
 @pytest.mark.parametrize("key", ["\x03"])
 def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: str) -> None:
@@ -153,6 +155,7 @@ def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: st
     assert "PLAY RECAP" in written
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize(
     ("key", "code", "message"),
     [("\x03c", 0, "Paused for"), ("\x03a", 2, "user requested abort"), ("typed\n", 0, "typed")],
@@ -165,6 +168,7 @@ def test_a_pause_is_continued_or_aborted(tmp_path: Path, key: str, code: int, me
     assert ("Pausing for 20 seconds" in written) is ("seconds" in options)
 
 
+@pytest.mark.long
 def test_input_that_is_unfinished_when_a_pause_times_out_is_discarded(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(
         "- hosts: localhost\n  gather_facts: false\n  tasks: [{pause: {prompt: P, seconds: 1}}]\n"
@@ -196,6 +200,7 @@ def drawn(written: str) -> list[str]:
     return re.findall(r"\033\[2m(.*?)\033\[0m", written)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("columns", [6, 20, 40, 80, 200])
 def test_the_progress_line_keeps_its_counts_at_every_width(tmp_path: Path, columns: int) -> None:
     (tmp_path / "site.yml").write_text(SLOW)
@@ -212,6 +217,7 @@ def test_the_progress_line_keeps_its_counts_at_every_width(tmp_path: Path, colum
         assert any(map(waiting.search, lines)), lines
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize(
     ("environ", "shown"),
     [

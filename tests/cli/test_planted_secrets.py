@@ -88,6 +88,7 @@ def parts(value: Any) -> list[str]:
     return [word for word in str(value).split() if "zebra" in word] or [str(value)]
 
 
+@pytest.mark.sweep(23)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", TEXTS)
 def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -97,6 +98,7 @@ def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) 
     assert "********" in everything
 
 
+@pytest.mark.sweep(11)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", NUMBERS)
 def test_no_number_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -130,6 +132,7 @@ READS = {
 }
 
 
+@pytest.mark.sweep(13)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("kind", READS)
 def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind: str, sink: str) -> None:
@@ -206,6 +209,7 @@ def seen(spelling: str, everything: str) -> list[str]:
     return [word for word in ("zebra", "folded", "writes", "takes more", "geh") if word in everything]
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize("sink", SINKS)
 def test_no_spelling_of_a_secret_is_shown(pyplay: CommandLine, sink: str) -> None:
     told = "\n".join(SPELLINGS.values())
@@ -262,6 +266,7 @@ DERIVED = {
 }
 
 
+@pytest.mark.long
 def test_values_that_templates_derive_from_a_secret_are_not_shown(pyplay: CommandLine) -> None:
     secret, document = "quokka-zebra-numbat", {"key": "wombat", "nested": ["bilby"], "port": 71234}
     tasks: list[Any] = [{"set_fact": {"kept": "{{ secret }}"}}]
@@ -319,6 +324,7 @@ SHORT = """\
 """
 
 
+@pytest.mark.long
 def test_booleans_and_short_values_are_masked_under_their_names(pyplay: CommandLine) -> None:
     secrets = {"vault_tls": True, "pin": 731, "db": {"tls": True, "code": "q7z"}, "digits": [731, 2]}
     pyplay.write({

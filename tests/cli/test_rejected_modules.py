@@ -104,6 +104,7 @@ def test_a_blocked_module_is_not_reached_indirectly(pyplay) -> None:
     assert done.out.count("is blocked") >= 4
 
 
+@pytest.mark.long
 def test_a_block_holds_for_earlier_plans_and_records(pyplay) -> None:
     site = "- {hosts: localhost, gather_facts: false, tasks: [copy: {dest: '%s/%s', content: x}]}"
     pyplay.write({"ansible.cfg": CONFIG, "filters.yml": filters("ping"), "site.yml": site % (pyplay.root, "old")})

@@ -7,6 +7,7 @@ import json
 import subprocess
 import sys
 
+import pytest
 from saved_files import FORMS, saved_as
 
 from pyplay.source.vault import VaultSecret, encrypt
@@ -29,6 +30,7 @@ def run_tasks(pyplay, tasks, *words, **environ):
     return json.loads((pyplay.root / "results.json").read_text()), done.out + done.err
 
 
+@pytest.mark.long
 def test_lookups_modules_and_vault_files(pyplay):
     (pyplay.root / "library").mkdir()
     pyplay.write({"pw": "sesame"})
@@ -120,6 +122,7 @@ def test_limits_while_tasks_run(pyplay):
     assert (len(results["ten"]["results"]), results["deepest"]["msg"]) == (10, 3)
 
 
+@pytest.mark.long
 def test_running_out_of_memory_names_the_file(pyplay):
     pyplay.write({"big.yml": "".join(f"key{n}: [a, b]\n" for n in range(400_000)), "site.yml": "[]"})
     done = subprocess.run(

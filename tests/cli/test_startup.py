@@ -147,6 +147,7 @@ main()
 """
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize(
     "more",
     ["", "    - ansible.builtin.command: 'true'\n", "    - {ping: , register: it, when: 1.5 < 2}\n"],
@@ -179,6 +180,7 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     assert not [name for name in ours if {"plan", "planning", "unknowns", "resources", "ledger"} & set(name.split("."))]
 
 
+@pytest.mark.long
 def test_a_recorded_run_loads_the_recording_code_only_for_new_calls(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
@@ -193,6 +195,7 @@ def test_a_recorded_run_loads_the_recording_code_only_for_new_calls(
     assert not recording & imported("-i", "localhost,", "-c", "local", str(path))
 
 
+@pytest.mark.long
 def test_connection_code_is_loaded_for_plays_that_connect(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)

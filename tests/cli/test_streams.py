@@ -26,6 +26,7 @@ def site(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize(
     ("redirections", "code", "finished"),
     [
@@ -50,6 +51,7 @@ def test_a_run_with_odd_streams(site: Path, redirections: str, code: int, *, fin
         assert "cannot write the output" in run.stderr
 
 
+@pytest.mark.sweep(11)
 @pytest.mark.parametrize("buffered", ["", "1"])
 @pytest.mark.parametrize(
     ("words", "redirections", "code"),
@@ -108,6 +110,7 @@ def test_characters_that_a_stream_cannot_encode_are_escaped(encoding: dict[str, 
     assert b"\\u2026" in run.stdout
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize("words", ["/dev/stdin", "pipe", "site.yml --vault-password-file /dev/stdin"])
 def test_playbooks_and_passwords_may_come_through_a_pipe(site: Path, words: str) -> None:
     os.mkfifo(site / "pipe")

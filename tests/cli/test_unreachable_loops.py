@@ -48,6 +48,7 @@ def inventory(silent: Silent) -> str:
     return f"away ansible_host=127.0.0.1 ansible_port={silent.port}\nhere ansible_connection=local\n"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("task", ["ping:", "raw: 'true'", "copy: {content: x, dest: /nowhere}"])
 def test_an_unreachable_host_is_tried_once_per_loop(pyplay: CommandLine, silent: Silent, task: str) -> None:
     play = f"- hosts: away\n  gather_facts: false\n  tasks:\n    - {task}\n      loop: '{{{{ range(30) | list }}}}'\n"
@@ -57,6 +58,7 @@ def test_an_unreachable_host_is_tried_once_per_loop(pyplay: CommandLine, silent:
     assert len(silent.taken) <= 3, "the host was tried again for items behind the first"
 
 
+@pytest.mark.long
 def test_items_that_run_elsewhere_are_not_held_up(pyplay: CommandLine, silent: Silent) -> None:
     play = """
     - hosts: here
@@ -76,6 +78,7 @@ def test_items_that_run_elsewhere_are_not_held_up(pyplay: CommandLine, silent: S
     assert len(silent.taken) <= 3
 
 
+@pytest.mark.long
 def test_an_action_that_waits_for_a_host_tries_it_for_each_item(pyplay: CommandLine, silent: Silent) -> None:
     play = """
     - hosts: away

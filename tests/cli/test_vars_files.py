@@ -34,6 +34,7 @@ FILES = {
 }
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(
     ("written", "seen"),
     [

@@ -35,6 +35,7 @@ def ledger(request, data) -> StoredData:
     return data
 
 
+@pytest.mark.long
 def test_drift_finds_an_edit(ledger) -> None:
     ledger.run("site", "drift")
     ledger.write("host/app/app.conf", "edited\n")
@@ -53,6 +54,7 @@ def test_a_saved_plan_is_shown(data) -> None:
     assert ("+port=81" in text, "app/notes" in text, "open-sesame" in text) == (True, True, False)
 
 
+@pytest.mark.long
 def test_a_saved_plan_is_applied_from_its_own_inputs(data) -> None:
     data.write("site/templates/app.conf.j2", "edited after the plan\n")
     data.write("host/app/cache", "")
@@ -74,6 +76,7 @@ def test_a_saved_plan_stops_at_a_change_made_since(data) -> None:
     assert data.read("host/app/app.conf") == "hotfix\n"
 
 
+@pytest.mark.long
 def test_a_rollout_goes_on_where_it_paused(data) -> None:
     data.write("host/shop-dev", "a second sync would replace this")
     data.run("fleet", "playset", "sync", code=3)

@@ -252,6 +252,7 @@ with open(path, "w") as told:
 SLOWLY, AT_MOST = 24 << 20, 12 << 20
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("stream", [1, 2])
 def test_a_program_writes_no_faster_than_it_is_read(
     over: Any, tmp_path: Path, request: pytest.FixtureRequest, stream: int

@@ -70,6 +70,7 @@ def test_a_failed_install_keeps_the_previous_state(project: Project) -> None:
     assert list((project.root / ".ansible/collections").glob(".pyplay-install-*/")) == []
 
 
+@pytest.mark.long
 def test_busy_servers_are_retried_and_refusals_are_reported(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project.galaxy.failures["/api/v3/collections/acme/app/versions/"] = [503, 429]
@@ -174,6 +175,7 @@ def test_changed_files_are_found(project: Project) -> None:
     assert "more.py is not listed" in said
 
 
+@pytest.mark.long
 def test_an_install_that_is_killed_leaves_the_old_or_the_new_one(project: Project) -> None:
     archives = [pack_collection(make_collection(project.root, "acme.app", v), project.root) for v in ("1.0.0", "2.0.0")]
     project(str(archives[0]))

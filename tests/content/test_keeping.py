@@ -37,6 +37,7 @@ def install_old_and_require_new(project: InProcess, kind: str, *words: str) -> P
     return project.root / PLACES[kind]
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize("kind", PLACES)
 @pytest.mark.parametrize(
     ("work", "reason"), [("new.py", "has been edited"), ("MAIN", "has been edited"), (".git/HEAD", "is a git checkout")]

@@ -59,6 +59,7 @@ FORMS = [
 ]
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize("form", FORMS)
 def test_a_changed_requirement_fails_a_strict_install_and_updates_a_plain_one(project: InProcess, form: str) -> None:
     for version in ("1.0.0", "2.0.0") if form in REPOSITORIES else ():

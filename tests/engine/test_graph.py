@@ -156,6 +156,7 @@ trees = st.recursive(
 )
 
 
+@pytest.mark.long
 @settings(deadline=None, max_examples=60, suppress_health_check=list(HealthCheck))
 @given(items=st.lists(trees, min_size=1, max_size=3))
 def test_barriers_in_any_blocks_run_as_under_linear(stage: Stage, items: list[Any]) -> None:

@@ -233,6 +233,7 @@ def test_a_worker_ends_quietly_if_its_answers_are_not_read(tmp_path: Path) -> No
     zygote.close()
 
 
+@pytest.mark.long
 def test_nothing_outlives_a_killed_controller(tmp_path: Path) -> None:
     support = Path(__file__).parents[1] / "support"
     script = KILLED.format(tests=str(support), base=str(tmp_path), task=waiting_task(tmp_path))

@@ -93,6 +93,7 @@ def lines(out: str) -> list[str]:
     return sorted(line for line in out.splitlines() if "delta" not in line)
 
 
+@pytest.mark.long
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="one core: there is no early zygote")
 @pytest.mark.parametrize("more", [(), ("-e", '{"x": {"deep": [1, "{{ of_group }}"]}}', "-v"), ("--check", "--diff")])
 def test_a_run_is_the_same_whether_inputs_were_sent_or_inherited(project: Path, more: tuple[str, ...]) -> None:
@@ -203,6 +204,7 @@ def test_the_zygote_is_forked_early_where_something_will_run(words: str, expecte
     assert will_run(words.split()) is expected
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize("words", [("nothing.yml",), ("--no-such-option", "site.yml"), ("-i", "nowhere", "site.yml")])
 def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple[str, ...]) -> None:
     ours, theirs = os.pipe()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from itertools import permutations
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -96,6 +97,7 @@ def test_the_reduction_keeps_exactly_the_edges_that_no_path_implies(needs: Needs
     assert set(essential_edges(needs)) == direct
 
 
+@pytest.mark.long
 @patient
 @given(dags(), st.data())
 def test_soft_edges_never_break_a_need(needs: Needs, data: st.DataObject) -> None:

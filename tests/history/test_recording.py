@@ -71,6 +71,7 @@ def test_a_run_is_recorded_without_its_secrets(pyplay, state, runs, monkeypatch)
     assert "encrypted with another key" in runs("show").out
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize(
     ("words", "environ", "kept"),
     [
@@ -100,6 +101,7 @@ def test_secrets_are_masked_in_names_and_output(pyplay, runs) -> None:
     assert "correct-horse" not in json.dumps(run)
 
 
+@pytest.mark.long
 def test_each_command_is_one_run_and_an_apply_has_the_id_of_the_ledger(pyplay, runs, state) -> None:
     pyplay.play("- copy: {content: x, dest: '{{ playbook_dir }}/x'}", "--check")
     pyplay("plan", "site.yml", "-o", "saved")
@@ -130,6 +132,7 @@ def test_each_command_is_one_run_and_an_apply_has_the_id_of_the_ledger(pyplay, r
     assert (later_changes(ids[4], ["localhost"]), later_changes("unknown", ["localhost"])) == ({}, None)
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(
     ("number", "outcome"), [(signal.SIGINT, "interrupted"), (signal.SIGTERM, "interrupted"), (signal.SIGKILL, "killed")]
 )
@@ -149,6 +152,7 @@ def test_a_stopped_run_keeps_what_it_did(pyplay, runs, number, outcome) -> None:
     assert (run["outcome"], run["changes"][0]["task"], run["recap"]["localhost"]["changed"]) == (outcome, "First", 1)
 
 
+@pytest.mark.long
 def test_a_run_is_the_same_whatever_is_wrong_with_the_history(pyplay, state, runs) -> None:
     expected = pyplay.play("- {fail: , ignore_errors: true}")
     assert pyplay("site.yml", XDG_STATE_HOME="/dev/null/state", XDG_CONFIG_HOME="/dev/null/config") == expected

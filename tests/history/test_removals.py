@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from pyplay.history.queries import later_changes
 
 HOSTS = ("-i", "a,", "-c", "local", "--auto-approve")
 
 
+@pytest.mark.long
 def test_whoever_removes_a_file_is_in_the_history(pyplay, runs) -> None:
     def apply(*names, words=()):
         tasks = [{"name": name, "copy": {"content": "x", "dest": f"{pyplay.root}/{name}"}} for name in names]

@@ -139,6 +139,7 @@ VALUES = (
 )
 
 
+@pytest.mark.long
 @given(
     st.dictionaries(NAMES, st.dictionaries(NAMES, st.dictionaries(NAMES, VALUES, max_size=3), max_size=4), max_size=4)
 )

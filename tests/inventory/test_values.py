@@ -64,6 +64,7 @@ def test_strings_at_every_depth_are_trusted_and_know_their_place() -> None:
     assert [type(key) for key in value] == [str]
 
 
+@pytest.mark.long
 @given(
     st.recursive(
         st.none() | st.booleans() | st.integers() | st.text(),

@@ -249,6 +249,7 @@ def test_the_table_names_every_module_that_writes() -> None:
     assert attacked | set(ELSEWHERE) == modules_that_write()
 
 
+@pytest.mark.long
 def test_code_for_hosts_changes_files_through_descriptors() -> None:
     found: set[tuple[str, str]] = set()
     remote = REPOSITORY / "src/pyplay/remote"

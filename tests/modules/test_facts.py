@@ -162,6 +162,7 @@ def test_filters_work_with_and_without_the_prefix(module: RunModule) -> None:
         assert list(module("setup", filter=pattern)["ansible_facts"]) == ["ansible_hostname"]
 
 
+@pytest.mark.long
 def test_a_hanging_file_system_is_waited_for_until_the_gather_timeout(
     module: RunModule, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -43,6 +43,7 @@ def site(tmp_path, module, monkeypatch):
     return made
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize(
     ("version", "options", "content"),
     [

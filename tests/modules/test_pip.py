@@ -44,6 +44,7 @@ def pip(module, place, monkeypatch):
     return lambda name, **options: module("pip", name=name, virtualenv=place / "v", **options)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "extra_args", "installed"),
     [
@@ -59,6 +60,7 @@ def test_pip_is_asked_although_the_package_is_installed(pip, place, name, extra_
     assert list(place.glob(installed))
 
 
+@pytest.mark.long
 def test_a_range_that_is_met_changes_nothing(pip):
     assert not pip("app", version=">=0.5,<2", check=True)["changed"]
     result = pip("app", version=">=0.5,<2")

@@ -109,6 +109,7 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., Path]
     return build
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("family", FAMILIES)
 def test_the_life_cycle_of_a_service(module: RunModule, host: Callable[..., Path], family: str) -> None:
     present, programs, expected = FAMILIES[family]
@@ -243,6 +244,7 @@ def test_a_pattern_in_the_process_list_shows_that_a_service_runs(
     assert lines_of(top) == ["service web start"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("name", "seconds"), [("service", 1), ("sysvinit", 2)])  # one more than the default
 def test_a_restart_sleeps_between_stop_and_start(
     module: RunModule, scripted: Callable[..., Path], name: str, seconds: int

@@ -222,6 +222,7 @@ def test_a_password_is_asked_on_the_terminal_itself(module: RunModule) -> None:
     assert module("expect", command=command, responses={"pw:": "s"})["stdout"] == "pw:0"
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize(
     ("options", "message"),
     [
@@ -316,6 +317,7 @@ def test_how_long_a_port_may_take_to_answer(module: RunModule, options: dict[str
     assert (result["state"], timeouts) == ("started", [timeout])
 
 
+@pytest.mark.long
 def test_a_port_that_times_out_is_tried_again(module: RunModule) -> None:
     with socket.create_server(("127.0.0.1", 0), backlog=0) as server, socket.create_connection(server.getsockname()):
         # The queue of the server is full, so the first attempt gets no answer. It is emptied before the second.

@@ -102,6 +102,7 @@ def test_files_of_another_character_set_are_named_and_left_out(module: RunModule
     assert module("find", paths=tmp_path, recurse=True, contains="你", encoding="gbk")["matched"] == 1
 
 
+@pytest.mark.long
 def test_waiting_for_nothing_takes_delay_and_timeout(module: RunModule) -> None:
     assert module("wait_for", delay=1, timeout=1)["elapsed"] >= 2
 

@@ -37,6 +37,7 @@ def results(case: Path, directory: Path, strategy: str) -> list[Any]:
     return outcomes
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(
     "case",
     [pytest.param(p, id=p.name, marks=() if p.name in QUICK else pytest.mark.slow) for p in sorted(CASES.iterdir())],

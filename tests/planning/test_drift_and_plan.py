@@ -136,6 +136,7 @@ def test_the_tables_follow_the_options_of_the_modules(pyplay):
             assert not is_observed(module, {option: "x"}), (module, option)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "edits",
     [
@@ -196,6 +197,7 @@ STATES = [
 ]  # fmt: skip
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")
 def test_drift_of_checkouts_mounts_and_settings(pyplay):
     def shell(directory, line):

@@ -23,6 +23,7 @@ def stopped(out: str) -> set[str]:
     return set(re.findall(r"^(\w+) no longer matches", out, re.MULTILINE))
 
 
+@pytest.mark.long
 def test_a_difference_stops_only_its_host_and_before_any_task(pyplay: Any) -> None:
     hosts = ["content", "mode", "created", "line", "edit", "guard", "neighbour", "touched"]
     for host in hosts:
@@ -47,6 +48,7 @@ def test_a_difference_stops_only_its_host_and_before_any_task(pyplay: Any) -> No
     assert "+hotfix" in done.out
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("ledger", ["apply", "never"])
 def test_later_batches_are_compared_but_not_with_the_work_of_earlier_ones(pyplay: Any, ledger: str) -> None:
     pyplay.environ["PYPLAY_LEDGER"] = ledger
@@ -101,6 +103,7 @@ def test_a_directory_shows_its_size_and_must_not_gain_files(pyplay: Any) -> None
     assert "force_destroy: true" in done.out
 
 
+@pytest.mark.long
 def test_the_files_of_a_directory_to_remove_must_not_change(pyplay: Any) -> None:
     hosts = ["grown", "replaced", "cache", "task", "command", "quiet"]
     pyplay.write({f"{host}/sub/db": "old" for host in hosts})
@@ -123,6 +126,7 @@ def test_the_files_of_a_directory_to_remove_must_not_change(pyplay: Any) -> None
     assert "changed or new since the plan: sub/db" in done.out
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("ledger", ["apply", "never"])
 def test_the_files_of_undecided_tasks_are_compared(pyplay: Any, ledger: str) -> None:
     pyplay.environ["PYPLAY_LEDGER"] = ledger
@@ -155,6 +159,7 @@ def test_the_files_of_undecided_tasks_are_compared(pyplay: Any, ledger: str) -> 
     assert [host for host in hosts if (pyplay.root / host / "keyword").exists()] == ["same"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_every_strategy_stops_the_host_first(pyplay: Any, strategy: str) -> None:
     plan(pyplay, "a,b", COMMAND, {"copy": {"dest": OWN, "content": ""}}, strategy=strategy)

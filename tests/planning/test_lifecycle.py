@@ -75,6 +75,7 @@ def test_ignored_options_count_only_at_creation(pyplay: Any, words: tuple[str, .
     assert states == [("1", 0o600), ("2", 0o644), ("1", 0o644)]
 
 
+@pytest.mark.long
 def test_an_ignored_required_option_keeps_the_applied_value(pyplay: Any) -> None:
     for line in ("a=1", "a=2"):
         args = {"path": "{{ d }}/f", "regexp": "^a=", "line": line, "create": True}
@@ -82,6 +83,7 @@ def test_an_ignored_required_option_keeps_the_applied_value(pyplay: Any) -> None
     assert (pyplay.root / "f").read_text() == "a=1\n"
 
 
+@pytest.mark.long
 @BOTH
 def test_triggers_run_in_order_on_their_events(pyplay: Any, words: tuple[str, ...]) -> None:
     triggers = [
@@ -96,6 +98,7 @@ def test_triggers_run_in_order_on_their_events(pyplay: Any, words: tuple[str, ..
     assert (pyplay.root / "log").read_text().splitlines() == ["making", "made 1", "was a"]
 
 
+@pytest.mark.long
 def test_a_tainted_resource_is_applied_again_once(pyplay: Any) -> None:
     failing = {"events": "after_create", "actions": [{"command": "false"}], "on_failure": "taint"}
     run(pyplay, APPLY, copy("f", action_trigger=[failing]), code=2)
@@ -104,6 +107,7 @@ def test_a_tainted_resource_is_applied_again_once(pyplay: Any) -> None:
     assert (pyplay.root / "log").read_text() == "again\n"
 
 
+@pytest.mark.long
 def test_protection_outlasts_its_task(pyplay: Any) -> None:
     prune = (*APPLY, "--prune")
     run(pyplay, APPLY, copy("data", prevent_destroy="{{ 1 < 2 }}"), copy("left", destroy=False), copy("stays"))
@@ -149,6 +153,7 @@ def test_rules_that_would_have_no_effect_are_reported(pyplay: Any) -> None:
     assert "only a role parameter" in pyplay("site.yml", "--syntax-check").err
 
 
+@pytest.mark.long
 def test_protection_holds_at_every_level_and_for_every_kind_of_removal(pyplay: Any) -> None:
     def protects(name: str) -> dict[str, Any]:
         return {"vars": {"n": name, "pyplay_lifecycle": {"prevent_destroy": True}}}
@@ -167,6 +172,7 @@ def test_protection_holds_at_every_level_and_for_every_kind_of_removal(pyplay: A
     assert [name for name in names if not (pyplay.root / name).is_file()] == []
 
 
+@pytest.mark.long
 def test_ignore_changes_handles_aliases_async_and_unknown_options(pyplay: Any) -> None:
     (pyplay.root / "job").mkdir(0o700)
     job = {"file": {"path": "{{ d }}/job", "mode": "0755"}, "async": 60, "lifecycle": {"ignore_changes": "mode"}}

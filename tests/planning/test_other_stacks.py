@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 WORDS = "-i", "a,", "-c", "local"
 
 
@@ -37,6 +39,7 @@ def test_a_diff_does_not_show_the_secrets_of_another_playbook(pyplay):
     assert "sesame" not in planned.out + planned.err + pyplay("show", "x.plan", "--json").out
 
 
+@pytest.mark.long
 def test_two_playbooks_that_write_different_content(pyplay):
     def write(name, *contents):
         files = zip(("rival", "shared"), contents, strict=True)
@@ -55,6 +58,7 @@ def test_two_playbooks_that_write_different_content(pyplay):
     assert ("'rival' overwrites" in warnings, "'shared'" in warnings) == (True, False)
 
 
+@pytest.mark.long
 def test_a_playbook_that_shares_a_file_is_not_said_to_have_written_its_secret(pyplay):
     def line(text, **keywords):
         return {"lineinfile": {"path": f"{pyplay.root}/env", "line": text, "create": True, "mode": "0640"}, **keywords}

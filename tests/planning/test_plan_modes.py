@@ -30,6 +30,7 @@ def files(pyplay):
     return {path.name: path.read_text() for path in (pyplay.root / "d").iterdir()}
 
 
+@pytest.mark.long
 def test_a_destroy_plan_is_saved_shown_and_applied_once(applied):
     before = files(applied)
     planned = applied("plan", "--destroy", *HOSTS, "site.yml", "-o", "x.plan", "--json", "--detailed-exitcode")
@@ -58,6 +59,7 @@ def test_a_destroy_plan_is_saved_shown_and_applied_once(applied):
     assert (empty.code, empty.out.splitlines()[-1]) == (0, "Destroy: nothing to do.")
 
 
+@pytest.mark.long
 def test_replace_takes_a_task_an_item_or_a_key(applied):
     for name in ("one", "x", "y", "old"):
         (applied.root / name).hardlink_to(applied.root / "d" / name)
@@ -74,6 +76,7 @@ def test_replace_takes_a_task_an_item_or_a_key(applied):
     assert "--replace 'One' has no effect" in skipped.err
 
 
+@pytest.mark.long
 def test_what_stays_for_another_stack_is_explained(applied):
     (applied.root / "site.yml").rename(applied.root / "new.yml")
     command = "`pyplay ledger mv stack:site.yml stack:new.yml`"
@@ -94,6 +97,7 @@ def test_what_stays_for_another_stack_is_explained(applied):
     assert ("site.yml" in done.out, sorted(files(applied))) == (False, ["old", "one", "x"]), done.out
 
 
+@pytest.mark.long
 def test_refresh_only_is_drift(applied):
     (applied.root / "d/x").unlink()
     drift = applied("drift", *HOSTS, "--format", "markdown")
@@ -110,6 +114,7 @@ def test_an_option_that_would_be_ignored_is_refused(pyplay, words):
     assert (done.code, f"{words[1]} cannot be used with {words[0]}" in done.err) == (5, True)
 
 
+@pytest.mark.long
 def test_a_new_workspace_is_announced_and_totals_agree(pyplay):
     playbook = """
     - hosts: all

@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 TOP = Path(__file__).parents[2]
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
@@ -23,6 +25,7 @@ def check_command(transcript: str, directory: Path) -> None:
         assert re.search(r"\S+".join(map(re.escape, line.split("…"))), done.stdout), f"{line}\n{done.stdout}"
 
 
+@pytest.mark.long
 def test_each_command_of_the_guide_prints_what_it_shows(tmp_path: Path) -> None:
     words = [sys.executable, TOP / "examples/embedded_hosts.py", "--hosts", "2", "--dir", "hosts", "--until-eof"]
     with subprocess.Popen(words, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hosts:

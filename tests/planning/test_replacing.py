@@ -79,6 +79,7 @@ def missing(said: str, *texts: str) -> list[str]:
     return [text for text in texts if text not in said]
 
 
+@pytest.mark.long
 def test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours(site: Site) -> None:
     events = ("before_destroy", "after_destroy", "after_create")
     site.write(
@@ -104,6 +105,7 @@ def test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours(si
     assert left == ["edited", "hidden", "linked", "loopb", "plain", "spared", "theirs", "twina", "twinb", "wanted"]
 
 
+@pytest.mark.long
 def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site) -> None:
     healthy = {"postcondition": {"condition": "v != 2 or self.rc > 0", "error_message": "Sick."}}
     site.write(
@@ -130,6 +132,7 @@ def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site
     assert "replaced are gone" in site.run(0, ("undo", "--auto-approve", "last"), 5)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", pytest.param("graph", marks=pytest.mark.slow)])
 def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> None:
     def watcher(name: str, *references: Any) -> dict[str, Any]:
@@ -200,6 +203,7 @@ def test_only_a_tainted_resource_is_replaced_even_without_rules(site: Site) -> N
     assert [name for name in rules if (site.root / name).stat().st_nlink == 1] == ["checked", "tainted"]
 
 
+@pytest.mark.long
 def test_actions_on_destroy_outlast_their_task_and_are_sealed(site: Site) -> None:
     fails = {"events": "before_destroy", "actions": [{"name": "Ask", "command": "test -e {{ d }}/../yes"}]}
     quoted = logs("before_destroy", "'{{ '{' }}{ 6 * 7 }} hunter{{ v }}' $(cat {{ self.dest }})")
@@ -283,6 +287,7 @@ def test_references_templates_and_actions_are_checked_before_a_run(site: Site) -
     )
 
 
+@pytest.mark.long
 def test_under_graph_earlier_tasks_still_find_the_old_resource(site: Site) -> None:
     saves = task("Save", "copy", {"src": "{{ d }}/a1", "dest": "{{ d }}/saved", "remote_src": True}, {})
     reads = {"name": "Read", "command": "true", "loop": [1, 2, 3] * 5, "changed_when": False, "depends_on": []}
@@ -294,6 +299,7 @@ def test_under_graph_earlier_tasks_still_find_the_old_resource(site: Site) -> No
     assert site.paths() == ["a2", "saved"]
 
 
+@pytest.mark.long
 def test_failed_when_taints_and_a_later_task_does_not_clear_that(site: Site) -> None:
     fails = file("a", destroy=True) | {"failed_when": "v == 1", "ignore_errors": True}
     site.write(fails, task("Mode", "file", {"path": "{{ d }}/a", "mode": "0700"}, {}))

@@ -122,6 +122,7 @@ def empty(project: Path) -> None:
     project.mkdir()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("disturb", [edit, empty])
 def test_what_happens_to_the_project_after_the_plan_makes_no_difference(pyplay: CommandLine, disturb) -> None:
     root = pyplay.root
@@ -169,6 +170,7 @@ def test_what_the_apply_writes_is_read_from_the_disk(pyplay: CommandLine) -> Non
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
 def test_passwords_are_not_saved_and_replayed_secrets_stay_masked(pyplay: CommandLine) -> None:
     site = """
         - hosts: localhost

@@ -152,6 +152,7 @@ def test_a_preview_goes_as_far_as_check_mode_would(pyplay):
     assert sorted(path.name for path in (pyplay.root / "d").iterdir()) == ["bare", "diff", "old"]
 
 
+@pytest.mark.long
 def test_a_converged_host_has_nothing_to_do(pyplay):
     write_play(
         pyplay,

@@ -28,6 +28,7 @@ def files_in(directory: Path) -> dict[str, str]:
     return {str(path.relative_to(directory)): path.read_text() for path in directory.rglob("*") if path.is_file()}
 
 
+@pytest.mark.sweep(21)
 @pytest.mark.parametrize("title", SCENARIOS)
 def test_a_scenario_is_planned_and_applied_as_expected(pyplay: Any, title: str) -> None:
     scenario, directory = SCENARIOS[title], pyplay.root / "d"

@@ -55,6 +55,7 @@ def settle(site):
     return done
 
 
+@pytest.mark.long
 def test_a_host_is_handed_over_before_its_old_application_is_destroyed(site):
     site.write({"app/site.yml": playbook(site, "{{ inventory_hostname }}", "{{ inventory_hostname }}-{{ name }}")})
     site.write({"hosts.ini": INVENTORY.replace("h[1:2]", "h1")})

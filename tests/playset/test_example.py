@@ -5,9 +5,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 DEMO = Path(__file__).parents[2] / "examples/playset/demo.sh"
 
 
+@pytest.mark.long
 def test_the_bad_revision_stops_at_the_canary_and_is_rolled_back(tmp_path):
     environ = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "PYTHON": sys.executable}
     done = subprocess.run([DEMO, tmp_path / "demo"], env=environ, capture_output=True, text=True, check=False)

@@ -87,6 +87,7 @@ def test_a_plugin_cannot_fill_the_disk(site, script):
         site.generate({"plugin": {"command": ["sh", "-c", script]}})
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(("text", "message"), [
     pytest.param("a: !vault abc", "vault value", id="vault"),
     pytest.param(f"a: 0x{'f' * 5000}", "too large", id="number"),
@@ -103,6 +104,7 @@ def test_hostile_files_in_a_repository(site, text, message):
         site.generate({"git": {"repo": "repo", "files": "c.yml"}})
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(("names", "depth", "message"), [
     ([".."], 2, "invalid path"), ([".git"], 2, "invalid path"), ("0123456789", 3, "contains more than"),
     ([letter * 250 for letter in "abcdefghij"], 12, "wrote more than"),

@@ -411,6 +411,7 @@ class Model(RuleBasedStateMachine):
             self.complete("good")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("examples", [60, pytest.param(1000, marks=pytest.mark.slow)])
 def test_the_state_machine_agrees_with_the_model(examples):
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=30, deadline=None))

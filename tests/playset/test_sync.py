@@ -33,6 +33,7 @@ def files():
     return [path.read_text() for path in sorted(Path().glob("file*"))]
 
 
+@pytest.mark.long
 def test_a_bad_revision_is_degraded_and_rolled_back(site):
     site.commit(
         {"site.yml": playbook(COPY % "good {{ text }} {{ late }} {{ n + 1 }}"), "c.yml": "{n: 1, text: '{{ 6 * 7 }}'}"}
@@ -73,6 +74,7 @@ def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
     assert f"belongs to the project {other.root}," in site.run("playset status", 1)
 
 
+@pytest.mark.long
 def test_two_applications_cannot_manage_one_resource(site):
     site.write({"app/site.yml": playbook(COPY.replace("{{ n }}", "") % "{{ late }}-{{ n }}")})
     define(site, numbered(1, 2), {"hosts": "h1"})

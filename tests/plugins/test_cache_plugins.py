@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 FILES = {
     "cache_plugins/literal.py": '''
         import ast, pathlib
@@ -21,6 +23,7 @@ FILES = {
 COUNT = "- set_fact: {runs: '{{ ansible_facts.runs | default(0) + 1 }}', cacheable: true}\n- debug: msg=run{{ runs }}"
 
 
+@pytest.mark.long
 def test_facts_are_kept_unless_flushed_or_writable_by_others(pyplay) -> None:
     pyplay.write(FILES)
     assert "run1" in pyplay.play(COUNT).out

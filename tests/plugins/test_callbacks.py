@@ -6,6 +6,8 @@ import json
 from pathlib import Path
 from textwrap import dedent, indent
 
+import pytest
+
 PROJECT = Path(__file__).with_name("events")
 SAYS_ITS_NAME = "def v2_playbook_on_stats(self, stats): self._display.display('ran ' + self._load_name)"
 
@@ -76,6 +78,7 @@ def test_options_variables_and_secrets(pyplay) -> None:
     assert (seen.count("[3, 'localhost', True]"), "sesame" in seen) == (2, False)
 
 
+@pytest.mark.long
 def test_no_callback_damages_the_run(pyplay) -> None:
     misdeeds = {
         "raises": "1 / 0",

@@ -120,6 +120,7 @@ def first_results(done) -> dict:
     return tasks[0]["hosts"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize("deed", [
     pytest.param("; ".join(list(SURVIVED.values())[:-1]), id="much at once"),
@@ -131,6 +132,7 @@ def test_other_hosts_are_not_affected(pyplay: CommandLine, kind: str, deed: str)
     assert "plugin-failed" not in done.err
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize(("deed", "text"), [
     pytest.param(*row, id=name, marks=[] if name == "crashes" else pytest.mark.slow) for name, row in FATAL.items()

@@ -60,6 +60,7 @@ def described(events: list[dict]) -> list[str]:
     return lines
 
 
+@pytest.mark.long
 def test_runner_gets_the_events_of_core(tmp_path: Path) -> None:
     code, events = run_all(tmp_path)
     assert described(events) == EXPECTED.read_text().splitlines()
@@ -71,6 +72,7 @@ def test_runner_gets_the_events_of_core(tmp_path: Path) -> None:
     assert [e["event"] for e in events if "matches no host" in e["stdout"]] == ["warning"]
 
 
+@pytest.mark.long
 def test_a_runner_that_lags_loses_no_event(pyplay) -> None:
     if importlib.util.find_spec("ansible_runner") is None:
         pytest.skip("ansible-runner is not installed")

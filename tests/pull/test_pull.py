@@ -35,6 +35,7 @@ def origin(pyplay):
     return Origin(pyplay)
 
 
+@pytest.mark.long
 def test_the_playbook_is_chosen_by_host_name_and_runs_only_after_a_change(pyplay, origin):
     pyplay.write({"given.yml": "given: outside"})
     first = pyplay.called("ansible-pull", "-U", origin.url, "-d", "checkout", "-o", "-s", "0", "-e", "@given.yml")

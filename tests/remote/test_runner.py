@@ -228,6 +228,7 @@ def test_a_file_that_vanished_is_reported(tmp_path: Path) -> None:
         run_module(tmp_path, text, blobs={"a": str(tmp_path / "missing")})
 
 
+@pytest.mark.long
 def test_large_contents_pass_both_ways_in_pieces(tmp_path: Path) -> None:
     text = HEAD + (
         "import resource\n"
@@ -524,6 +525,7 @@ def final(path: Path) -> dict[str, Any]:
     return json.loads(path.read_text())
 
 
+@pytest.mark.long
 def test_a_job_outlives_runner_and_connection(tmp_path: Path) -> None:
     text = job_text("print(json.dumps({'changed': True, 'c': b''.join(channel.request_blob('c')).decode()}))")
     answer, path = run_job(tmp_path, text, {"s": 1}, 20)
@@ -536,6 +538,7 @@ def test_a_job_outlives_runner_and_connection(tmp_path: Path) -> None:
     assert final(path) == {**expected, "changed": True, "c": "content", "finished": 1}
 
 
+@pytest.mark.long
 def test_a_job_is_ended_after_its_time(tmp_path: Path) -> None:
     mark = f"pyplay-job-{time.monotonic_ns()}"
     text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 900; :', '{mark}'])\n"
@@ -560,6 +563,7 @@ def test_a_job_reports_that_its_directory_cannot_be_made(tmp_path: Path) -> None
     )
 
 
+@pytest.mark.long
 def test_a_program_is_a_job_too(tmp_path: Path) -> None:
     text = '#!/bin/sh\nsleep 1\nprintf \'{"where": "%s"}\' "$0"\n'
     _, path = run_job(tmp_path, text, {}, 20, "work.sh")

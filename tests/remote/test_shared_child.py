@@ -213,6 +213,7 @@ def test_each_call_keeps_a_copy_of_its_own(tmp_path: Path, name: str) -> None:
     assert len(set(copies)) == len(copies) == 5
 
 
+@pytest.mark.long
 def test_a_hanging_call_blocks_no_other_and_can_be_ended(tmp_path: Path) -> None:
     started = tmp_path / "started"
     hang = f"open('{started}', 'w').close(); time.sleep(60)"
@@ -365,6 +366,7 @@ def outcome(root: Path, seed: int, *, share: bool) -> list[Any]:
         shutil.rmtree(root)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", range(2))
 def test_shared_or_forked_the_outcome_is_the_same(tmp_path: Path, seed: int) -> None:
     assert outcome(tmp_path / "root", seed, share=True) == outcome(tmp_path / "root", seed, share=False)

@@ -6,6 +6,7 @@ import hashlib
 import tempfile
 from pathlib import Path
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -22,6 +23,7 @@ def statuses(items: list[dict], *, check: bool) -> list[str]:
     return [answer["status"] for answer in result["answers"]]
 
 
+@pytest.mark.long
 @given(st.dictionaries(NAMES, st.sampled_from(["nothing", "edit", "add", "link"]), min_size=1))
 def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
     with tempfile.TemporaryDirectory() as scratch:

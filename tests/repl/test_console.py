@@ -4,6 +4,7 @@ import os
 import sys
 
 import pexpect
+import pytest
 
 HOSTS = "[web]\none\ntwo\n[all:vars]\nansible_connection=local\n"
 
@@ -43,6 +44,7 @@ def test_options_apply_and_mistakes_end_nothing(pyplay):
     assert "pyplay console" in pyplay("runs").out
 
 
+@pytest.mark.long
 def test_completion_history_and_interrupts_on_a_terminal(pyplay):
     pyplay.write({"hosts": HOSTS})
     os.mkfifo(pyplay.root / "started")

@@ -15,6 +15,7 @@ from pyplay.report.unified import unified_diff
 TEXTS = st.lists(st.sampled_from(["a\n", "b\n", "c\n", "\n"]), max_size=30)
 
 
+@pytest.mark.long
 @given(TEXTS, TEXTS, st.integers(0, 4))
 def test_a_diff_is_that_of_difflib(before: list[str], after: list[str], context: int) -> None:
     expected = list(difflib.unified_diff(before, after, "old", "new", n=context))
@@ -63,6 +64,7 @@ SHAPES = {
 }
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize("shape", SHAPES)
 def test_a_text_that_stalls_difflib_gets_a_true_diff(shape: str) -> None:
     before, after = SHAPES[shape]
@@ -70,6 +72,7 @@ def test_a_text_that_stalls_difflib_gets_a_true_diff(shape: str) -> None:
     assert _applied(before, diff) == after
 
 
+@pytest.mark.long
 def test_the_diffs_of_one_result_share_one_limit() -> None:
     lines = [f"{number}\n" for number in range(600)]
     hard, easy = {"before": "".join(lines), "after": "x\n".join(lines)}, {"before": "a\nb\nc\n", "after": "A\nb\nC\n"}

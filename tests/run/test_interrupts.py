@@ -9,6 +9,7 @@ import subprocess
 import sys
 from typing import TYPE_CHECKING
 
+import pytest
 from waiting import shell_wait, wait_until
 
 if TYPE_CHECKING:
@@ -49,6 +50,7 @@ def start(pyplay: CommandLine, *hosts: str, callback: str = "default") -> subpro
     return process
 
 
+@pytest.mark.long
 def test_the_recap_says_what_became_of_each_command(pyplay: CommandLine) -> None:
     with start(pyplay, "plain", "stubborn", "raw") as process:
         os.killpg(process.pid, signal.SIGTERM)

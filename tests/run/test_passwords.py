@@ -41,6 +41,7 @@ def files(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize(
     ("words", "length"),
     [
@@ -86,6 +87,7 @@ def test_asking_and_a_file_exclude_each_other(files: CommandLine, words: list[st
     assert (done.code, "are mutually exclusive" in done.err) == (2, True)
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize(
     ("words", "prompts"),
     [

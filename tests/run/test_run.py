@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+import pytest
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
@@ -62,6 +64,7 @@ def test_adhoc_arguments_may_come_from_a_setting(pyplay: CommandLine) -> None:
     assert (done.code, '"msg": "set"' in done.out) == (0, True)
 
 
+@pytest.mark.long
 def test_adhoc_jobs_are_polled_at_the_configured_interval(pyplay: CommandLine) -> None:
     done = pyplay("adhoc", "localhost", "-m", "command", "-a", "echo hi", "-B", "5", ANSIBLE_POLL_INTERVAL="1")
     assert (done.code, "hi" in done.out) == (0, True)

@@ -38,6 +38,7 @@ def answers(draw: st.DrawFn) -> tuple[FrameKind, int, dict | None, bytes]:
     return kind, call, None, draw(st.binary(max_size=min(64, HOST_FRAMES[kind].body)))
 
 
+@pytest.mark.long
 @given(st.lists(answers(), max_size=5), st.data())
 def test_frames_survive_any_cut(frames: list[tuple[FrameKind, int, dict | None, bytes]], data: st.DataObject) -> None:
     stream = b"".join(encode_frame(*frame) for frame in frames)

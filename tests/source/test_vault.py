@@ -31,6 +31,7 @@ def test_what_ansible_vault_wrote_is_read() -> None:
     assert VaultText(FOREIGN, None, VaultSecrets((PW,))).reveal() == "sec {{ 1 + 1 }}"
 
 
+@pytest.mark.long
 @settings(max_examples=20)
 @given(st.binary(max_size=100), st.sampled_from(["default", "prod"]))
 def test_only_the_right_password_gives_the_data_back(data: bytes, label: str) -> None:

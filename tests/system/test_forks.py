@@ -34,6 +34,7 @@ def log_of(directory: Path, playbook: str, forks: int) -> list[str]:
     return (directory / "log").read_text().splitlines()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "free", "host_pinned"])
 def test_one_host_after_the_other(tmp_path: Path, strategy: str) -> None:
     log = log_of(tmp_path, PLAYBOOK.format(strategy=strategy), 1)

@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from starts import run_command
 
 ROOT = Path(__file__).parents[2]
@@ -38,6 +39,7 @@ TASKS = """
 """
 
 
+@pytest.mark.long
 def test_each_option_of_reboot(tmp_path: Path) -> None:
     (tmp_path / "bin").mkdir()
     for name in ("shutdown", "other"):

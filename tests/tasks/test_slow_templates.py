@@ -91,6 +91,7 @@ def stoppable(text: str) -> tuple[Callable[[], Any], Callable[[], Awaitable[None
     return call, lambda: asyncio.wait_for(ended(), 20)
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize("text", ENDLESS.values(), ids=ENDLESS)
 def test_an_endless_template_leaves_the_loop_and_is_stopped(text: str) -> None:
     call, ended = stoppable(text)
@@ -125,6 +126,7 @@ def test_a_template_that_cannot_leave_the_main_thread_is_stopped_there(text: str
         render(text)
 
 
+@pytest.mark.long
 def test_a_slow_rendering_that_would_not_be_repeated_goes_on_until_the_limit() -> None:
     """A plan renders the arguments of an undecided task in this way. Its verdict must not depend on timing."""
     with RenderWatch(2 * SLOW_SECONDS).watching(), pytest.raises(TemplateError, match="was stopped"):
@@ -135,6 +137,7 @@ def test_waiting_does_not_count_as_computing() -> None:
     assert watched(lambda evaluator: evaluator.in_thread(time.sleep, 0.3), limit=0.1)[0] is None
 
 
+@pytest.mark.long
 def test_the_value_of_a_plugin_that_swallows_the_interruption_is_not_used() -> None:
     assert watched(lambda evaluator: evaluator.run(render, "{{ 1 | swallow }}"), limit=0.3)[0] == "complete"
 

@@ -420,6 +420,7 @@ def test_check_mode_and_diff_come_from_keyword_or_option(bench: Bench) -> None:
     assert not result.diff
 
 
+@pytest.mark.long
 def test_a_timeout_ends_the_module(bench: Bench) -> None:
     result = bench.run("command: sleep 30\ntimeout: 1")
     assert result.failed

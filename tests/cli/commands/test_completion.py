@@ -105,6 +105,7 @@ def read_until(terminal: int, word: str) -> str:
     return written
 
 
+@pytest.mark.long
 def test_help_knows_every_command_and_topic(pyplay: CommandLine) -> None:
     overview = pyplay("help")
     assert overview.code == 0

@@ -50,6 +50,7 @@ def theirs(project: Project) -> Words:
     return Words(project, Path(oracle) / "ansible-galaxy")
 
 
+@pytest.mark.long
 def test_collections_are_installed_listed_and_verified(project: Project, ours: Words) -> None:
     said = ours("collection", "install", "acme.app")
     assert re.search(r"^acme.app:1.0.0 was installed successfully$", said, re.MULTILINE)
@@ -62,6 +63,7 @@ def test_collections_are_installed_listed_and_verified(project: Project, ours: W
     assert "README.md was changed" in ours("collection", "verify", "acme.app", code=1)
 
 
+@pytest.mark.long
 def test_verify_compares_with_the_server(project: Project, ours: Words) -> None:
     ours("collection", "install", "acme.base")
     directory = project.root / COLLECTIONS / "acme/base"
@@ -94,6 +96,7 @@ def test_commands_that_contact_no_server_say_so(group: click.Group, names: list[
         assert all(str(helps[key]).startswith("No effect") for key in ("server", "token", "ignore_certs", "timeout"))
 
 
+@pytest.mark.long
 def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
     assert "- acme.web (1.0) was installed successfully\n" in ours("install", "acme.web")
     assert "- acme.web, 1.0\n" in ours("role", "list")
@@ -103,6 +106,7 @@ def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
     assert "is not installed, skipping" in ours("role", "remove", "acme.web")
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(
     ("words", "installed"),
     [
@@ -134,12 +138,14 @@ def test_errors_are_ignored_on_request(project: Project, ours: Words) -> None:
     assert project.version("acme.base") == "1.2.0"
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize("words", ["collection publish x.tar.gz", "role search x", "search x", "import a b", "setup"])
 def test_unsupported_commands_are_reported_in_one_line(ours: Words, words: str) -> None:
     said = ours(*words.split(), code=2)
     assert "ansible-core's own ansible-galaxy" in said
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("words", [["collection", "init", "acme.app"], ["role", "init", "web"], ["init", "web"]])
 def test_new_roles_and_collections_pass_a_syntax_check_and_can_be_built(
     project: Project, ours: Words, words: list[str]

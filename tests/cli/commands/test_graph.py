@@ -43,6 +43,7 @@ def made(site: CommandLine) -> set[str]:
     return {path.name for path in (site.root / "w").iterdir()}
 
 
+@pytest.mark.long
 def test_a_plan_is_drawn_and_its_apply_walks_the_graph(site: CommandLine) -> None:
     assert (done := site("plan", *SITE, "-o", "x.plan")).code == 0, done
     (graph,) = json.loads(site("graph", "--plan", "x.plan", "--format", "json").out)["graphs"]
@@ -57,6 +58,7 @@ def test_a_plan_is_drawn_and_its_apply_walks_the_graph(site: CommandLine) -> Non
     assert ("a", "p") in {(names[edge["from"]], names[edge["to"]]) for edge in orphans["edges"]}
 
 
+@pytest.mark.long
 def test_destroy_walks_the_graph_backwards(site: CommandLine) -> None:
     files = "- {name: a, copy: content=x dest=w/first%s}\n- {name: b, copy: content=x dest=w/second}\n"
     site.write({"site.yml": playbook(files % "", HEAD)})

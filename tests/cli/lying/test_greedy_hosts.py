@@ -51,6 +51,7 @@ def test_the_output_of_rsync_counts_too(pyplay: CommandLine) -> None:
     assert "more than 1 MiB of memory in this run" in out
 
 
+@pytest.mark.long
 def test_endless_output_through_a_connection_plugin_fails_the_task(pyplay: CommandLine) -> None:
     pyplay.write({"connection_plugins/mine.py": "from ansible.plugins.connection.local import Connection\n"})
     task = {"raw": f"{{{{ 'cat /dev/zero' if {EVIL} else 'true' }}}}", "connection": "mine", "timeout": 60}

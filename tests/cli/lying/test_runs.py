@@ -66,6 +66,7 @@ def answers(pyplay: CommandLine, **result: object) -> None:
     pyplay.write({"library/evil": f"#!/bin/sh\n# {facts}\ncat answer\n", "answer": json.dumps(result)})
 
 
+@pytest.mark.long
 def test_a_name_from_a_host_ends_the_run_for_no_other_host(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"file": "broken", **{f"odd{number}": word for number, word in enumerate(ODD)}})
     uses = [

@@ -64,6 +64,7 @@ def test_the_location_of_a_key_is_reported(tmp_path: Path) -> None:
     assert KnownHosts([str(tmp_path / "known")]).lookup("h1", 22).places == {"ssh-ed25519": f"{tmp_path}/known:2"}
 
 
+@pytest.mark.long
 def test_many_hosts_are_looked_up_by_name(tmp_path: Path) -> None:
     (tmp_path / "known").write_text("".join(f"host{number} {KEYS[0]}\n" for number in range(20000)))
     known = KnownHosts([str(tmp_path / "known")])

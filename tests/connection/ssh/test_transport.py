@@ -409,6 +409,7 @@ def test_hosts_behind_a_jump_host(tmp_path: Path, how: str) -> None:
     drive(go())
 
 
+@pytest.mark.long
 def test_the_connect_timeout_holds_behind_a_jump_host(tmp_path: Path) -> None:
     async def go(port: int) -> None:
         async with embedded(tmp_path, 3) as (fleet, connector):
@@ -542,6 +543,7 @@ def test_a_lost_connection_is_noticed_and_made_again(tmp_path: Path) -> None:
     drive(go())
 
 
+@pytest.mark.long
 def test_retries_outlast_a_short_outage(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):

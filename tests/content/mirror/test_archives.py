@@ -80,6 +80,7 @@ def test_h1_is_what_terraform_computes(tmp_path: Path, files: Files, counted: Fi
     assert archive_hashes(tmp_path / "one.zip")[0] == h1([*counted, PROGRAM])
 
 
+@pytest.mark.long
 @given(st.dictionaries(st.text("aZ.-é/ ", min_size=1).filter(lambda name: name.strip("/")), st.binary(), max_size=6))
 @settings(max_examples=40, deadline=None)
 def test_h1_does_not_depend_on_how_files_are_packed(
@@ -93,6 +94,7 @@ def test_h1_does_not_depend_on_how_files_are_packed(
             assert archive_hashes(path)[0] == expected
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize("method", METHODS.values(), ids=METHODS)
 def test_a_damaged_archive_is_reported_in_one_line(tmp_path: Path, method: int) -> None:
     chance = random.Random(method)

@@ -44,6 +44,7 @@ def app(version: str) -> str:
     return f"collections: [{{name: acme.app, version: {version}}}]"
 
 
+@pytest.mark.long
 def test_merging_brings_all_kinds_together(project: Project) -> None:
     (project.root / "zips").mkdir()
     (project.root / "zips/terraform-provider-demo_1.0.0_linux_amd64.zip").write_bytes(packed("demo", "1.0.0"))

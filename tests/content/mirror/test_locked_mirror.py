@@ -118,6 +118,7 @@ def test_a_mirror_is_not_its_own_source(project: InProcess) -> None:
         assert f"added collection acme.app {version}" in project.mirror("build", "m", *FILE)
 
 
+@pytest.mark.long
 def test_a_build_resumes_the_download_of_a_collection(project: InProcess) -> None:
     body, tag = (project.galaxy.root / "files/acme-app-1.0.0.tar.gz").read_bytes(), {"ETag": '"1"'}
     with serving(TlsSite(None)) as site:

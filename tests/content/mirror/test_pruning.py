@@ -87,6 +87,7 @@ def test_verify_finds_a_missing_dependency(project: InProcess) -> None:
     ]
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize("then", ["nothing", "an older commit is mirrored from a lock", "the history is rewritten"])
 def test_the_newest_commit_of_a_branch_stays_and_is_installed(project: InProcess, then: str) -> None:
     wanted, expected = "roles: [{src: git+./web, name: acme.web, version: main}]", "commit4"

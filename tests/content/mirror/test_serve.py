@@ -24,6 +24,7 @@ def has_ipv6() -> bool:
     return True
 
 
+@pytest.mark.sweep(5)
 @pytest.mark.parametrize(
     ("bind", "answer"),
     [

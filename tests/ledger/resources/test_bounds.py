@@ -34,6 +34,7 @@ def test_a_costly_report_is_refused(reason: str) -> None:
         resources_of(list(map(entry, range(count))))
 
 
+@pytest.mark.long
 def test_a_large_archive_and_many_packages_pass() -> None:
     directory = "/node_modules/a-package" * 8
     assert resources_of([made(f"{directory}/{n}", needs=[["path", directory]], implied=n) for n in range(20_001)])

@@ -45,6 +45,7 @@ async def assert_observed(caller: Caller, done: Finding) -> None:
         assert (applied[seen.id] or {}).items() <= (seen.after or {}).items()
 
 
+@pytest.mark.sweep(19)
 @pytest.mark.parametrize("case", rows(CALLS))
 def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:
     case, (name, args) = machine.case, call_of(machine.case)
@@ -80,6 +81,7 @@ def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:
     drive(go(), 300)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("case", rows(CALLS, "moves"))
 def test_the_approved_version_is_taken_unless_a_newer_one_is_allowed(machine: Machine) -> None:
     name, args = call_of(machine.case)

@@ -84,6 +84,7 @@ class TestRun:
 
 
 class TestApply:
+    @pytest.mark.long
     @pytest.mark.parametrize("case", rows(playbooks()))
     def test_an_apply_does_what_was_planned(self, machine: Machine, tmp_path: Path) -> None:
         project = Project(machine, tmp_path)

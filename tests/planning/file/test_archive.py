@@ -33,6 +33,7 @@ def test_a_plan_file_is_private(saved: Path) -> None:
     assert list(saved.parent.iterdir()) == [saved]
 
 
+@pytest.mark.long
 def test_truncation_or_a_changed_byte_never_gives_other_content(saved: Path) -> None:
     data = saved.read_bytes()
     for at in range(len(data)):

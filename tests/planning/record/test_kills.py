@@ -12,6 +12,7 @@ import killed_applies
 import pytest
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not Path("/proc/thread-self/children").exists(), reason="needs Linux's list of child processes")
 @pytest.mark.parametrize("rounds", [4, pytest.param(200, marks=pytest.mark.slow)])
 def test_kills_at_random_moments(pyplay: Any, rounds: int) -> None:

@@ -27,6 +27,7 @@ def ledgers(pyplay):
     return sorted(str(path.parents[1].relative_to(pyplay.root)) for path in pyplay.root.rglob("ledger.db"))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("shared", [False, True], ids=["local", "ledger_url"])
 def test_every_directory_leads_to_the_same_stack(pyplay, run, shared):
     environ = {"PYPLAY_LEDGER_URL": f"{pyplay.root}/shared.db"} if shared else {}
@@ -39,6 +40,7 @@ def test_every_directory_leads_to_the_same_stack(pyplay, run, shared):
     assert ledgers(pyplay) == ([] if shared else ["shop"])
 
 
+@pytest.mark.long
 def test_a_stack_stays_in_the_ledger_that_has_it(pyplay, run):
     older = {"PYPLAY_LEDGER_URL": f"{pyplay.root}/away/.pyplay/ledger.db"}
     run("away", "apply ../shop/plays/site.yml --auto-approve --stack ../shop/plays/site.yml", **older)
@@ -54,6 +56,7 @@ def test_settings_that_are_not_read_make_no_second_ledger(pyplay, run):
     assert (done.code, "sets `ledger_url`, but is not read" in done.err, ledgers(pyplay)) == (1, True, [])
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(("directory", "records_in"), [("copy/plays", "copy"), ("away", "shop"), ("blog", "shop")])
 def test_a_plan_records_in_the_checkout_that_applies_it(pyplay, run, directory, records_in):
     shutil.copytree(pyplay.root / "shop", pyplay.root / "copy")

@@ -25,6 +25,7 @@ def project(pyplay: Any, directory: Path, origin: str) -> Any:
     return command
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("first_words", [("apply", "--auto-approve"), ()], ids=["apply", "plain run"])
 def test_a_second_project_cannot_use_the_stack(pyplay: Any, first_words: tuple[str, ...]) -> None:
     shop = project(pyplay, pyplay.root / "shop", "git@example.com:ops/shop.git")
@@ -47,6 +48,7 @@ def test_a_second_project_cannot_use_the_stack(pyplay: Any, first_words: tuple[s
     assert (shop.root / "made").exists()
 
 
+@pytest.mark.long
 def test_a_moved_project_confirms_its_stack_once(pyplay: Any) -> None:
     shop = project(pyplay, pyplay.root / "shop", "git@example.com:ops/shop.git")
     assert shop("apply", "site.yml", "--auto-approve").code == 0
@@ -69,6 +71,7 @@ def test_moved_cannot_take_the_stack_of_another_project(pyplay: Any) -> None:
     assert (shop.root / "made").exists()
 
 
+@pytest.mark.long
 def test_a_renamed_stack_keeps_its_project_and_frees_its_old_name(pyplay: Any) -> None:
     shop, blog = shop_and_blog(pyplay)
     assert shop("apply", "site.yml", "--auto-approve").code == 0
@@ -94,6 +97,7 @@ def test_a_local_ledger_knows_its_project_when_it_is_shared(pyplay: Any) -> None
     assert "example.com/ops/shop" in done.err
 
 
+@pytest.mark.long
 def test_a_subdirectory_uses_the_stack_of_its_project(pyplay: Any) -> None:
     shop, _ = shop_and_blog(pyplay)
     assert shop("apply", "site.yml", "--auto-approve").code == 0

@@ -43,6 +43,7 @@ pyplay_resources:
 """
 
 
+@pytest.mark.long
 def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_changes(pyplay: Any) -> None:
     pyplay.write({"t/old": "old"})
     pyplay.environ |= {"PYPLAY_LEDGER": "always", "PYPLAY_KEY": KEY}
@@ -81,6 +82,7 @@ def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: An
         assert stored() == applied
 
 
+@pytest.mark.long
 def test_without_the_key_everything_but_former_contents_can_be_undone(pyplay: Any) -> None:
     pyplay.write({"t/old": "theirs"})
     pyplay.environ |= {"PYPLAY_LEDGER": "always", "PYPLAY_KEY": KEY}
@@ -151,6 +153,7 @@ def test_drift_keeps_to_the_limit_among_hosts_of_one_machine(pyplay: Any) -> Non
     assert "/a  [copy, for a]" in pyplay("drift", "-ia,b").out
 
 
+@pytest.mark.long
 def test_a_third_party_module_is_called_again_in_the_environment_of_its_task(pyplay: Any) -> None:
     tasks = [{"bucket": {"name": "a", "region": "north"}, "environment": {"CLOUD": "planted"}}]
     play = json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])

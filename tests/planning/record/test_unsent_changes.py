@@ -42,6 +42,7 @@ def on_a_host(pyplay, check):
     drive(with_host(), 240)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT, "runner"], ids=str)
 def test_an_apply_that_is_cut_short_owns_only_what_it_sent(pyplay, how):
     root = pyplay.root

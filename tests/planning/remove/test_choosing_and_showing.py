@@ -30,6 +30,7 @@ def copy(name: str, content: str = "x", **keywords: Any) -> dict[str, Any]:
     return {"name": name, "copy": {"dest": f"{{{{ playbook_dir }}}}/{name}", "content": content}, **keywords}
 
 
+@pytest.mark.long
 def test_undo_last_never_takes_an_older_run(pyplay: Any) -> None:
     apply(pyplay, copy("shop"), copy("blog"))
     first = pyplay("ledger", "runs").out.split()[0]
@@ -40,6 +41,7 @@ def test_undo_last_never_takes_an_older_run(pyplay: Any) -> None:
     assert (pyplay.root / "shop").exists()
 
 
+@pytest.mark.long
 def test_undo_last_spares_another_project_below_the_same_ledger(pyplay: Any) -> None:
     top = pyplay.root
     apply(pyplay, copy("made"))
@@ -54,6 +56,7 @@ def test_undo_last_spares_another_project_below_the_same_ledger(pyplay: Any) -> 
     assert (top / "made").exists()
 
 
+@pytest.mark.long
 def test_diff_shows_what_undo_and_destroy_change_but_no_secret(pyplay: Any) -> None:
     vaulted = encrypt(b"token: vaulted-word\n", VaultSecret("default", b"pw"))
     pyplay.write({"adopted": "theirs\n", "lines": "first\n", "vault.yml": vaulted, "pw": "pw"})

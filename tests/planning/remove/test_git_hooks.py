@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import subprocess
 
+import pytest
+
 HOOK = "#!/bin/sh\n"
 ORIGINS = """
 for name in sub origin; do git init -q $name; git -C $name commit -q --allow-empty -m m; done
@@ -22,6 +24,7 @@ EDITS = {  # by checkout: what is done by hand, and the hook that this leaves
 }
 
 
+@pytest.mark.long
 def test_destroy_leaves_the_checkouts_with_hooks_of_their_own(pyplay):
     root = pyplay.root
     environ = {"GIT_CONFIG_GLOBAL": f"{root}/gitconfig", "GIT_TEMPLATE_DIR": f"{root}/template"}

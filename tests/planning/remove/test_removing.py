@@ -27,6 +27,7 @@ def tree(pyplay: CommandLine) -> dict[str, str]:
     return {path.name: path.read_text() for path in (pyplay.root / "t").iterdir()}
 
 
+@pytest.mark.long
 def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
     pyplay.write({"t/adopted": "theirs", "t/lines": "a\n"})
     line = {"lineinfile": {"path": "t/lines", "line": "{{ item }}"}}
@@ -50,6 +51,7 @@ def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
     assert tree(pyplay) == others | {"lines": "a\n"}
 
 
+@pytest.mark.long
 def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> None:
     pyplay.write({"t/log": ""})
     tasks = [copy("config", notify="restart"), {"command": "test -e fixed"}]
@@ -61,6 +63,7 @@ def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> N
     assert tree(pyplay)["log"] == "ran\n"
 
 
+@pytest.mark.long
 def test_a_task_that_is_skipped_because_it_is_done_keeps_its_resources(pyplay: CommandLine) -> None:
     pyplay.write({"t/other": "", "more.yml": json.dumps([copy("included")])})
     tasks = [
@@ -84,6 +87,7 @@ def test_a_task_that_is_skipped_because_it_is_done_keeps_its_resources(pyplay: C
     assert before.keys() - tree(pyplay).keys() == {"switched", "deleted", "one"}
 
 
+@pytest.mark.long
 def test_an_idle_task_keeps_its_resources_however_it_is_rewritten(pyplay: CommandLine) -> None:
     def once(task: dict[str, Any]) -> dict[str, Any]:
         return task | {"when": "not probe.stat.exists"}
@@ -115,6 +119,7 @@ def test_an_idle_task_keeps_its_resources_however_it_is_rewritten(pyplay: Comman
     assert (len(before), before.keys() - tree(pyplay).keys()) == (10, {"deleted"})
 
 
+@pytest.mark.long
 def test_resources_delegated_by_a_host_of_another_inventory_stay(pyplay: CommandLine) -> None:
     pyplay.write({"t/pool": ""})
     tasks = [{"lineinfile": {"path": "t/pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "lb"}]
@@ -125,6 +130,7 @@ def test_resources_delegated_by_a_host_of_another_inventory_stay(pyplay: Command
     assert tree(pyplay) == {"pool": "web2\n"}
 
 
+@pytest.mark.long
 def test_what_other_tasks_rely_on_is_not_pruned(pyplay: CommandLine) -> None:
     pyplay.write({"t/lines": "port 1\n"})
     line = {"lineinfile": {"path": "t/lines", "regexp": "^port", "line": "port 2"}}
@@ -147,6 +153,7 @@ def test_the_working_directory_of_a_command_is_not_pruned(pyplay: CommandLine) -
     assert directory.is_dir()
 
 
+@pytest.mark.long
 def test_paths_that_only_the_host_could_resolve_are_not_pruned(pyplay: CommandLine) -> None:
     root = pyplay.root / "t"
     names = ("dots", "real/inner", "relative", "handler", "skipped", "unused")
@@ -167,6 +174,7 @@ def test_paths_that_only_the_host_could_resolve_are_not_pruned(pyplay: CommandLi
     assert not (root / "unused").exists()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("later", [[], [copy("found")]], ids=["unchanged since", "changed since"])
 def test_destroy_does_not_bring_back_drift_that_was_put_back(pyplay: CommandLine, later: list[Any]) -> None:
     for content in ("original", "by hand"):
@@ -248,6 +256,7 @@ def test_destroy_restores_a_line_that_drifted_between_two_changes(pyplay: Comman
     assert tree(pyplay) == {"lines": text}
 
 
+@pytest.mark.long
 def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> None:
     pyplay.write({"t/other": ""})
     apply(pyplay, [copy("made")])

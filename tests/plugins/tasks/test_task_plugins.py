@@ -81,6 +81,7 @@ def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> No
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
 def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
     done = passes(project, "isolation.yml", "-i", "a,b,c,d", "-c", "local", ANSIBLE_STDOUT_CALLBACK="json")
     assert json.loads(done.out)["stats"].keys() == set("abcd")
@@ -127,6 +128,7 @@ def test_network_plugins_are_refused_before_any_task(project: CommandLine) -> No
     assert "TASK" not in done.out
 
 
+@pytest.mark.long
 def test_a_plan_changes_nothing_and_its_apply_everything(project: CommandLine) -> None:
     project.write({"p.yml": """
         - hosts: all
@@ -207,6 +209,7 @@ def test_results_may_only_choose_which_host_to_reach(option: str, by: SetBy) -> 
     )
 
 
+@pytest.mark.long
 def test_an_apply_gets_what_a_forked_plugin_looked_up_in_the_plan(project: CommandLine) -> None:
     project.write({"word": "planned", "p.yml": """
         - hosts: all

@@ -121,6 +121,7 @@ def tidy(text: str, host: str) -> str:
     return re.sub(r"HOST +:", "HOST :", text)
 
 
+@pytest.mark.long
 def test_results_equal_those_of_sequential_items(inventory: Path, tmp_path: Path) -> None:
     host = next(line.split()[0] for line in inventory.read_text().splitlines() if "ansible_port" in line)
     (tmp_path / "ssh").mkdir()
