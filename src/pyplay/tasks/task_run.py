@@ -26,6 +26,7 @@ from pyplay.tasks.keywords import delegate_of, first_false, flag, lenient_flag
 from pyplay.tasks.loops import Loop, evaluate_loop, has_loop
 from pyplay.tasks.parts import KNOWN, Conditions
 from pyplay.tasks.projections import TASK, project, projections, reads_own_result, task_variable
+from pyplay.templating.marks import TASK_STATE
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 
@@ -142,6 +143,7 @@ class TaskRun:
             or not _can_skip_quickly(task)
         ):
             return None
+        TASK_STATE.set({})
         try:
             private = self.context.settings.no_log
             if task.no_log is not None:
@@ -177,6 +179,7 @@ class TaskRun:
     async def run_items(self, hooks: TaskHooks) -> TaskResult:
         """Run the task with the `hooks` of a mode, and without the fast path of `skipped`."""
         self._hooks = hooks
+        TASK_STATE.set({})
         try:
             self._register = self._rendered_name(self.task.register)
             result = await self._run()

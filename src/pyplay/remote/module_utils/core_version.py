@@ -1,3 +1,3 @@
 """The version of ansible-core whose behaviour pyplay matches."""
 
-COMPATIBLE = "2.21.5"
+COMPATIBLE = "2.22.0"
