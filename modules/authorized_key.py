@@ -126,17 +126,21 @@ def edit(lines, requested, args):
     """Return the file's `lines` with the `requested` keys added, updated or removed.
 
     As in ansible.posix, a key whose options or comment differ moves to the end, `exclusive` also removes what is not a
-    key, and any change rewrites all keys in the standard form.
+    key, and any change rewrites all keys in the standard form. A key that is requested in two forms always moves.
     """
     present = args["state"] == "present"
-    wanted = {key.data: key for key in requested}
+    wanted, ambiguous = {}, set()
+    for key in requested:
+        if key.data in wanted and not key.matches(wanted[key.data]):
+            ambiguous.add(wanted.pop(key.data).data)
+        wanted[key.data] = key
     kept, missing = [], dict(wanted) if present else {}
     for line in lines:
         key = parse(line)
         if key is None or key.data not in wanted:
             if not (present and args["exclusive"]):
                 kept.append(line if key is None else key.line())
-        elif present and key.matches(wanted[key.data]):
+        elif present and key.matches(wanted[key.data]) and key.data not in ambiguous:
             kept.append(key.line())
             missing.pop(key.data, None)
     if len(kept) == len(lines) and not missing:

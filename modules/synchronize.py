@@ -40,7 +40,12 @@ OPTIONS = {
         "verify_host": {"type": "bool", "default": False, "doc": "Require a known host key."},
         "rsync_path": {"type": "str", "doc": "The rsync program on the host."},
         "rsync_timeout": {"type": "int", "default": 0, "doc": "I/O timeout in seconds; 0 for none."},
-        "rsync_opts": {"type": "list", "elements": "str", "default": [], "doc": "Extra arguments for rsync."},
+        "rsync_opts": {
+            "type": "list",
+            "elements": "str",
+            "default": [],
+            "doc": "Extra arguments for rsync, quoted as for a shell.",
+        },
         "link_dest": {"type": "list", "elements": "str", "doc": "Hard-link to identical files in these directories."},
         "quiet": {"type": "bool", "default": False, "doc": "Do not list the copied files."},
         "set_remote_user": {"type": "bool", "default": True, "doc": "Log in as the connection's user."},
@@ -144,8 +149,9 @@ def build_argv(args, program, check):
         arguments.append("--rsh=" + ssh_command(args))
     if args["rsync_path"]:
         arguments.append("--rsync-path=" + args["rsync_path"])
-    arguments += ["--link-dest=" + path for path in args["link_dest"] or ()]
     arguments += args["rsync_opts"]
+    if args["link_dest"]:  # rsync lists a new hard link only at -vv
+        arguments += ["-H", "-vv"] + ["--link-dest=" + os.path.abspath(path) for path in args["link_dest"]]
     if args["quiet"]:
         arguments.append("--quiet")
     # A path that starts with "-" must not be read as an option.
@@ -179,11 +185,25 @@ def protect_destination(args):
     return pinning.enforcer([pin])
 
 
+def check_options(module):
+    """Fail if the options are invalid. Split `rsync_opts` into words as a shell would, as ansible.posix does."""
+    args = module.args
+    try:
+        args["rsync_opts"] = shlex.split(" ".join(args["rsync_opts"]))
+    except ValueError as error:
+        module.fail("rsync_opts cannot be split into words: %s. Quote them as for a shell" % error)
+    parent = os.path.join(os.path.abspath(os.path.dirname(args["dest"])), "")
+    for path in args["link_dest"] or ():
+        if is_remote(path):
+            module.fail("link_dest must name directories on the receiving side, without a host")
+        if is_local(args["dest"]) and parent.startswith(os.path.join(os.path.abspath(path), "")):
+            module.fail("dest is inside the link_dest %s, so the links would nest without end" % path)
+
+
 def run(module):
     """Run rsync, and use its list of transferred files to decide whether anything changed."""
     args = module.args
-    if any(map(is_remote, args["link_dest"] or ())):
-        module.fail("link_dest must name directories on the receiving side, without a host")
+    check_options(module)
     program = module.find_program(args["_local_rsync_path"], required=True)
     arguments = build_argv(args, program, module.check_mode)
     command_line = " ".join(quote_argument(argument) for argument in arguments)
@@ -191,7 +211,9 @@ def run(module):
     if rc != 0:
         module.fail((err or out).strip(), rc=rc, cmd=command_line, stdout=out, stderr=err)
     output = out.replace(CHANGE_MARKER, "")
-    result = {"changed": CHANGE_MARKER in out, "msg": output, "rc": rc, "cmd": command_line}
+    # At -vv, rsync also lists unchanged files, with a leading dot. For ansible.posix, one of them means no change.
+    changed = CHANGE_MARKER + "." not in out if args["link_dest"] else CHANGE_MARKER in out
+    result = {"changed": changed, "msg": output, "rc": rc, "cmd": command_line}
     result["stdout_lines"] = [line for line in output.splitlines() if line]
     if module.diff:
         result["diff"] = {"prepared": output}

@@ -357,7 +357,8 @@ WORDS = [
     ({"delay_updates": False, "compress": False}, "-F --archive"),
     ({"checksum": True, "copy_links": True, "dirs": True}, "--delay-updates -F --compress --checksum --copy-links --dirs --archive"),
     ({"existing_only": True, "partial": True, "rsync_timeout": 5}, "--delay-updates -F --compress --existing --partial --timeout=5 --archive"),
-    ({"rsync_path": "sudo rsync", "link_dest": ["/l"], "rsync_opts": ["--exclude=.git"], "quiet": True}, "--delay-updates -F --compress --archive --rsync-path=sudo rsync --link-dest=/l --exclude=.git --quiet"),
+    ({"rsync_path": "sudo rsync", "link_dest": ["/l"], "rsync_opts": ["--exclude=.git"], "quiet": True}, "--delay-updates -F --compress --archive --rsync-path=sudo rsync --exclude=.git -H -vv --link-dest=/l --quiet"),
+    ({"rsync_opts": ["--exclude='*.log'", "", '-f "- tmp"']}, "--delay-updates -F --compress --archive --exclude=*.log -f - tmp"),
     ({"dest": "u@h:/d"}, "--delay-updates -F --compress --archive --rsh=ssh -S none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR"),
     (
         {"src": "h:/s", "private_key": "/k", "dest_port": 22, "verify_host": True, "ssh_connection_multiplexing": True, "ssh_args": "-C"},
@@ -372,6 +373,18 @@ def test_the_arguments_for_rsync(module: RunModule, programs: Path, options: dic
     given = {"src": "/s", "dest": "/d", **options}
     result = module("synchronize", **given)
     assert result["msg"] == f"{words} --out-format=%i %n%L {given['src']} {given['dest']}\n"
+
+
+@needs("rsync")
+def test_a_new_hard_link_is_a_change_and_links_do_not_nest(module: RunModule, tmp_path: Path) -> None:
+    for name in "old", "new":
+        (tmp_path / name).mkdir()
+    (source := tmp_path / "old/f").write_text("x")
+    given = {"src": source, "dest": tmp_path / "new/f", "link_dest": [f"{tmp_path}/old"]}
+    assert [module("synchronize", **given)["changed"] for _ in range(2)] == [True, False]
+    assert source.samefile(given["dest"])
+    assert "would nest" in module("synchronize", **{**given, "link_dest": [str(tmp_path)]})["msg"]
+    assert "cannot be split" in module("synchronize", rsync_opts=["--exclude=it's"], **given)["msg"]
 
 
 @ROOT

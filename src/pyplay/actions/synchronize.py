@@ -85,7 +85,7 @@ async def _run_through_engine(
     # rsync appends a host name and a shell command. `shift` drops the host name, which the engine does not need.
     rsh_argv = [*prefix.argv, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
     module_args = _remote_args_with_become(args, {"host": connection.kind}, become)
-    module_args["rsync_opts"] = ["--rsh=" + shlex.join(rsh_argv), *(module_args.get("rsync_opts") or ())]
+    module_args["rsync_opts"] = [shlex.quote("--rsh=" + shlex.join(rsh_argv)), *(module_args.get("rsync_opts") or ())]
     return await _run_on_controller(call, module_args, prefix.environment)
 
 

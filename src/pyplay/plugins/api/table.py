@@ -40,10 +40,19 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
 
 Contents = Callable[[], Mapping[str, Any]]
+_AS_ON_HOSTS = (
+    "common.collections", "common.dict_transformations", "common.process", "compat.version", "parsing.convert_bool",
+    "six", "urls",
+)  # fmt: skip
+"""The `module_utils` that many plugins use. They are imported as part of pyplay, so their bytecode is cached."""
 
 
 def _public(module: Any) -> Mapping[str, Any]:
     return {name: getattr(module, name) for name in dir(module) if not name.startswith("_")}
+
+
+def _shipped(name: str) -> Mapping[str, Any]:
+    return _public(text.shipped(name))
 
 
 def _pick(module: Any, *names: str) -> Mapping[str, Any]:
@@ -138,8 +147,6 @@ def contents_table(
         return lambda: contents
 
     tasks = task_modules()
-    sequences = partial(_pick, values, "is_string", "is_iterable", "is_sequence", "ImmutableDict", "count")
-    booleans = partial(_pick, values, "boolean", "BOOLEANS", "BOOLEANS_TRUE", "BOOLEANS_FALSE")
     digests = partial(_pick, values, "secure_hash", "secure_hash_s", "md5", "md5s")
     converters = members(**_public(text.converters), json_loads=json.loads, to_json=FILTERS["to_json"])
     unsafe = members(
@@ -177,20 +184,17 @@ def contents_table(
         },
         "ansible.config.manager": members(ensure_type=ensure_type),
         "ansible.errors": partial(_public, errors),
+        **{f"ansible.module_utils.{name}": partial(_shipped, name) for name in _AS_ON_HOSTS},
         "ansible.module_utils._text": converters,
         "ansible.module_utils.ansible_release": release,
         "ansible.module_utils.basic": lambda: {
-            **_pick(values, "missing_required_lib", "boolean", "is_iterable", "get_bin_path"),
+            **_pick(values, "missing_required_lib", "boolean"),
+            **_pick(text.shipped("common.collections"), "is_iterable"),
+            **_pick(text.shipped("common.process"), "get_bin_path"),
             **converters(),
         },
         "ansible.module_utils.common._collections_compat": lambda: _public(__import__("collections.abc").abc),
-        "ansible.module_utils.common.collections": lambda: {
-            **sequences(),
-            **_public(__import__("collections.abc").abc),
-        },
-        "ansible.module_utils.common.dict_transformations": partial(_pick, values, "dict_merge", "recursive_diff"),
         "ansible.module_utils.common.json": lambda: {"json_dump": FILTERS["to_json"], **json_members()},
-        "ansible.module_utils.common.process": partial(_pick, values, "get_bin_path"),
         "ansible.module_utils.common.text.converters": converters,
         "ansible.module_utils.common.text.formatters": members(
             bytes_to_human=FILTERS["human_readable"], human_to_bytes=FILTERS["human_to_bytes"]
@@ -201,16 +205,12 @@ def contents_table(
             yaml_load_all=yaml.safe_load_all,
             yaml_dump=yaml.safe_dump,
         ),
-        "ansible.module_utils.compat.version": lambda: _public(text.shipped("compat.version")),
         "ansible.module_utils.datatag": partial(_pick, values, "native_type_name"),
-        "ansible.module_utils.parsing.convert_bool": booleans,
-        "ansible.module_utils.six": lambda: {**_public(text.shipped("six")), "is_iterable": values.is_iterable},
         "ansible.module_utils.six.moves": _moves,
         "ansible.module_utils.six.moves.urllib": members(),
         "ansible.module_utils.six.moves.urllib.error": lambda: _public(__import__("urllib.error").error),
         "ansible.module_utils.six.moves.urllib.parse": lambda: _public(__import__("urllib.parse").parse),
         "ansible.module_utils.six.moves.urllib.request": lambda: _public(__import__("urllib.request").request),
-        "ansible.module_utils.urls": lambda: _public(text.shipped("urls")),
         "ansible.parsing.dataloader": members(DataLoader=lookup_base.DataLoader),
         "ansible.parsing.splitter": _splitter,
         "ansible.parsing.utils.addresses": lambda: {"parse_address": inventory_base.parse_address},

@@ -1,4 +1,4 @@
-"""Small helpers of `ansible.module_utils` and `ansible.utils`: sequences, booleans, merging, digests, trust."""
+"""Small helpers of `ansible.module_utils` and `ansible.utils`: merging, digests, paths, trust."""
 
 from __future__ import annotations
 
@@ -6,74 +6,20 @@ import hashlib
 import keyword
 import os
 import shlex
-import shutil
 import subprocess
 import uuid
-from collections.abc import Hashable, Iterable, Mapping, MutableMapping, Sequence
+from collections.abc import Mapping, MutableMapping, Sequence
 from typing import Any
 
 from pyplay.plugins.api.errors import AnsibleError
+from pyplay.plugins.api.text import shipped
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.vault import Secret, VaultText
 from pyplay.templating.filters.merging import merge
 from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.values import plain
 
-BOOLEANS_TRUE = frozenset(("y", "yes", "on", "1", "true", "t", 1, 1.0, True))
-BOOLEANS_FALSE = frozenset(("n", "no", "off", "0", "false", "f", 0, 0.0, False))
-BOOLEANS = BOOLEANS_TRUE | BOOLEANS_FALSE
-
-
-def boolean(value: Any, strict: bool = True) -> bool:  # noqa: FBT001, FBT002  # Ansible's signature
-    """Convert a string or number to a boolean. An unrecognized value raises TypeError, unless `strict` is false."""
-    plain = value.lower().strip() if isinstance(value, str) else value
-    if isinstance(plain, Hashable):
-        if plain in BOOLEANS_TRUE:
-            return True
-        if plain in BOOLEANS_FALSE or not strict:
-            return False
-    elif not strict:
-        return False
-    raise TypeError(f"{value!r} is not a boolean")
-
-
-def is_string(seq: object) -> bool:
-    """Whether a value is text or bytes."""
-    return isinstance(seq, (str, bytes))
-
-
-def is_iterable(seq: object, include_strings: bool = False) -> bool:  # noqa: FBT001, FBT002
-    """Whether a value is iterable. Strings and bytes count only if `include_strings` is true."""
-    return isinstance(seq, Iterable) and (include_strings or not isinstance(seq, (str, bytes)))
-
-
-def is_sequence(seq: object, include_strings: bool = False) -> bool:  # noqa: FBT001, FBT002
-    """Whether a value is a sequence, such as a list. Strings and bytes count only if `include_strings` is true."""
-    return isinstance(seq, Sequence) and (include_strings or not isinstance(seq, (str, bytes)))
-
-
-def count(seq: Any) -> dict[Any, int]:
-    """Count how often each item occurs."""
-    counters: dict[Any, int] = {}
-    for item in seq:
-        counters[item] = counters.get(item, 0) + 1
-    return counters
-
-
-class ImmutableDict(dict[Any, Any]):
-    """A hashable mapping."""
-
-    def __hash__(self) -> int:  # type: ignore[override]
-        return hash(frozenset(self.items()))
-
-    def union(self, overriding: Mapping[Any, Any]) -> ImmutableDict:
-        """Return a copy updated with `overriding`."""
-        return ImmutableDict({**self, **overriding})
-
-    def difference(self, subtractive: Iterable[Any]) -> ImmutableDict:
-        """Return a copy without the keys in `subtractive`."""
-        removed_keys = frozenset(subtractive)
-        return ImmutableDict({key: value for key, value in self.items() if key not in removed_keys})
+boolean = shipped("parsing.convert_bool").boolean
 
 
 def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replace") -> dict[str, Any]:  # noqa: FBT001, FBT002
@@ -89,29 +35,6 @@ def combine_vars(a: Any, b: Any, merge: bool | None = None) -> dict[str, Any]:  
 def isidentifier(ident: object) -> bool:
     """Whether `ident` is a valid variable name."""
     return isinstance(ident, str) and ident.isascii() and ident.isidentifier() and not keyword.iskeyword(ident)
-
-
-def dict_merge(base: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, Any]:
-    """Return `base` merged recursively with `other`, whose values win."""
-    return merge(base, other, recursive=True)
-
-
-def recursive_diff(dict1: Mapping[Any, Any], dict2: Mapping[Any, Any]) -> tuple[dict[Any, Any], dict[Any, Any]] | None:
-    """Compare two mappings. Return None if they are equal.
-
-    Otherwise return two dicts, one for each mapping, with the entries that are missing or different in the other.
-    """
-    left = {key: value for key, value in dict1.items() if key not in dict2}
-    right = {key: value for key, value in dict2.items() if key not in dict1}
-    for key in dict1.keys() & dict2.keys():
-        one, two = dict1[key], dict2[key]
-        if isinstance(one, Mapping) and isinstance(two, Mapping):
-            inner = recursive_diff(one, two)  # type: ignore[arg-type]
-            if inner:
-                left[key], right[key] = inner
-        elif one != two:
-            left[key], right[key] = one, two
-    return (left, right) if left or right else None
 
 
 def secure_hash_s(data: Any, hash_func: Any = hashlib.sha1) -> str:
@@ -148,16 +71,6 @@ def unfrackpath(path: Any, follow: bool = True, basedir: Any = None) -> str:  # 
 def makedirs_safe(path: Any, mode: int | None = None) -> None:
     """Make a directory and those above it, if they are missing."""
     os.makedirs(unfrackpath(path), mode=0o777 if mode is None else mode, exist_ok=True)  # noqa: PTH103
-
-
-def get_bin_path(arg: str, opt_dirs: Sequence[str] | None = None, required: Any = None) -> str:
-    """Return the path of a program. Raises ValueError if there is none."""
-    del required
-    path = os.pathsep.join([*(opt_dirs or ()), os.environ.get("PATH", ""), "/sbin", "/usr/sbin", "/usr/local/sbin"])
-    program = shutil.which(arg, path=path)
-    if program is None:
-        raise ValueError(f"program {arg} not found in {path}")
-    return program
 
 
 def missing_required_lib(library: str, reason: str | None = None, url: str | None = None) -> str:

@@ -6,6 +6,7 @@ and call the helper methods that subclasses commonly override.
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 from pyplay.contract.events import HostStats
@@ -16,6 +17,7 @@ from pyplay.report.lines import has_failed_items, without_item
 from pyplay.report.recap import custom_lines, recap_line
 from pyplay.report.reporters.minimal import MinimalReporter, host_state, is_command
 from pyplay.report.reporters.oneline import OneLineReporter
+from pyplay.report.shown import is_debug
 from pyplay.startup.fork_safety import cached_property
 
 # ruff: noqa: SLF001  # Ansible's attribute names
@@ -146,8 +148,11 @@ class Default(_StdoutCallback):
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: Any = None) -> None:
         """Write the failure, unless it was already shown by the lines of the failed loop items."""
+        head = f"fatal: [{self.host_label(result)}]: FAILED!"
         if not (result.ended.looped and has_failed_items(result.ended.result)):
-            self._write_failure(result, f"fatal: [{self.host_label(result)}]: FAILED!", "error")
+            self._write_failure(result, head, "error")
+        elif is_debug(result.task.action) and not result.ended.private:  # ansible-core sums up only such a loop
+            self._write_line(f"{head} => {json.dumps({'msg': result.result.get('msg')})}", "error")
         if ignore_errors:
             self._write_line("...ignoring", "skip")
 

@@ -144,7 +144,7 @@ def to_list(value: object) -> list:
         return value.split(",")
     if isinstance(value, (int, float)) and not isinstance(value, bool):
         return [str(value)]
-    raise ConversionError("%s is not a list" % _describe(value))
+    raise ConversionError("%s cannot be converted to a list" % _describe(value))
 
 
 def to_dict(value: object) -> dict:
