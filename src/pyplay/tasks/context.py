@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, TaskResult
     from pyplay.diagnostics.errors import HostUnreachable
     from pyplay.playbook.model import Play, Task
-    from pyplay.source.vault import VaultSecrets
     from pyplay.shipping.call_status import CallStatus
+    from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.background import Background
     from pyplay.tasks.evaluate import Evaluator
     from pyplay.tasks.gate import Gate

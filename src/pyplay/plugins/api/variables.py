@@ -57,6 +57,10 @@ class _Variables(LazyMap):
         """Return the variables that were read or set."""
         return {name: value for name, value in RAW_MAP.items(self) if type(value) is not _Unread}
 
+    def name_in_messages(self) -> str:
+        """Return the name by which templates know this mapping."""
+        return self.pyplay_view.name_in_messages()
+
     def copy(self) -> Self:
         """Return a copy, without reading anything."""
         other = RAW_MAP.__new__(type(self))
