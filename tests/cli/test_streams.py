@@ -148,7 +148,7 @@ def test_nothing_is_lost_on_non_blocking_output(site: Path) -> None:
 
 @pytest.mark.parametrize("unbuffered", ["", "1"])
 def test_output_that_is_ready_together_is_written_together(tmp_path: Path, unbuffered: str) -> None:
-    entries = "".join(f"    - debug: {{msg: {number}}}\n      when: {number} > 30\n" for number in range(40))
+    entries = f"    - debug: {{var: item}}\n      when: item > 30\n      loop: {list(range(40))}\n"
     (tmp_path / "site.yml").write_text(f"- hosts: all\n  gather_facts: false\n  tasks:\n{entries}")
     reading, writing = os.pipe2(os.O_DIRECT)  # keeps the boundaries between writes
     command = [sys.executable, "-m", "pyplay", "-i", "localhost,", "-c", "local", "site.yml"]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import shlex
 import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -208,7 +209,7 @@ def test_programs_that_cannot_be_run_are_named(
     tmp_path: Path, given: dict[str, Any], rc: int | None, cmd: str | None, message: str
 ) -> None:
     result = call(tmp_path, FAILURES, given)
-    shown = cmd.format(home=Path.home()) if cmd else cmd
+    shown = shlex.quote(cmd.format(home=Path.home())) if cmd and "{home}" in cmd else cmd
     assert (result["failed"], result.get("rc"), result.get("cmd")) == (True, rc, shown)
     assert message in result["msg"]
 

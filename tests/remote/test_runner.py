@@ -43,10 +43,12 @@ def run_module(tmp_path: Path, text: str, args: dict[str, Any] | None = None, **
 
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda path: path.parts[-3])
 def test_a_module_runs_on_every_python(python: Path) -> None:
+    version = subprocess.check_output([python, "--version"], text=True)
+
     async def go() -> None:
         async with runner(str(python)) as client:
             assert client.interpreter.path == str(python)
-            assert f"{client.interpreter.version[0]}.{client.interpreter.version[1]}" in str(python)
+            assert version.startswith(f"Python {client.interpreter.version[0]}.{client.interpreter.version[1]}.")
             for word in ("one", "two"):
                 assert parse_result(await client.call(builder().build("ping"), {"data": word}))["ping"] == word
 

@@ -12,6 +12,7 @@ PACKAGES = {
     "chromium": "Chromium",
     "createrepo-c dnf rpm": "dnf|rpm",
     "curl": "curl",
+    "file": "program file",
     "fish": "fish",
     "gnupg": "gpg|apt-key",
     "graphviz": "Graphviz",
@@ -33,6 +34,7 @@ PACKAGES = {
     "subversion": "svn|subversion",
     "sudo": "sudo",
     "systemd": "systemctl",
+    "tcsh": "tcsh",
     "unzip": "unzip",
     "xz-utils": "xz",
     "zsh": "zsh",
@@ -42,7 +44,7 @@ PACKAGES = {
 OTHERS = {
     "need the lab (make test-hosts)": r"lab|PYPLAY_LAB",
     "need ansible-core, collections or Terraform (see .ci/run)": "PYPLAY_(ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL)",
-    "need root": "root",
+    "need root": "root|useradd",
     "need mount namespaces": "namespaces?|mounted|mounting",
 }
 _NOT_IN_CI = "need something else"

@@ -176,6 +176,7 @@ def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
 @pytest.mark.parametrize(
     "number", [signal.SIGINT, signal.SIGKILL, pytest.param(signal.SIGTERM, marks=pytest.mark.slow)]
 )
+@pytest.mark.needs("ps")
 def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):
     top = run.root
     script = f"echo $$ > {top}/new; mv {top}/new {top}/pid; {shell_wait(top / 'go')}; touch {top}/ended"

@@ -193,7 +193,7 @@ def test_every_kind_of_task_goes_through(bench: Bench, tmp_path: Path, monkeypat
     bench.base = {"inventory_hostname": "h1"}
     bench.variables = {"ansible_connection": "podman", "there": str(tmp_path)}
     raw, command, copy, fetch, script, setup = (found.result for found in bench.run_all(TASKS))
-    assert raw["stdout"].split() == [str(Path.cwd()), "/bin/sh"]
+    assert raw["stdout"].strip() == f"{Path.cwd()} /bin/sh"
     assert (command["stdout"], copy["changed"], script["stdout"]) == ("in", True, "script\n")
     assert (tmp_path / "fetched").read_text() == "text"
     assert fetch["changed"]

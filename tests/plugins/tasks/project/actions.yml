@@ -41,7 +41,7 @@
         - ["from ansible.playbook.task import Task; value = [isinstance(self._task, Task), self._task._parent._play.name]", [true, all]]
         - ["from ansible import context; value = [context.CLIARGS['check'], task_vars['ansible_connection'].split('.')[-1]]", [false, local]]
         - ["value = self._shared_loader_obj.lookup_loader.get('template', loader=self._loader, templar=t).run(['page.j2'], dict(task_vars, title='T'))", ["T of a\n"]]
-        - ["value = 'pong' in self._low_level_execute_command(sys.executable, in_data=self._configure_module('ping', {}, task_vars)[0].b_module_data)['stdout']", true]
+        - ["value = 'pong' in self._low_level_execute_command(self._connection._shell.quote(sys.executable), in_data=self._configure_module('ping', {}, task_vars)[0].b_module_data)['stdout']", true]
         - ["from ansible.config.manager import ensure_type; value = ensure_type('yes', 'bool')", true]
 
     - name: Exceptions are final, whatever failed_when says
