@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files, fragments, textfile
+from pyplay.remote.module_utils import files, fragments, scratch, textfile
 
 OPTIONS = {
     "options": {
@@ -54,9 +54,7 @@ def join_fragments(module, directory):
 
 def validate(data, command):
     """Validate `data` in a temporary directory, as needed in check mode and before a backup. Raises ModuleFailed."""
-    import tempfile  # noqa: PLC0415  # most tasks have no validate
-
-    with tempfile.TemporaryDirectory() as directory, files.Replacement(os.path.join(directory, "assembled")) as new:
+    with files.Replacement(os.path.join(scratch.directory(), "assembled")) as new:
         new.write(data)
         return new.validate(command)
 

@@ -26,6 +26,7 @@ OPTIONS = {
         "fail_on_missing": {"type": "bool", "default": True, "doc": "Fail if the file cannot be read."},
         "validate_checksum": {"type": "bool", "default": True, "doc": "Compare checksums after the transfer."},
         "_send": {"type": "bool", "default": True, "doc": "Send the content, and not only its checksum."},
+        "_expand": {"type": "bool", "default": False, "doc": "Only return `src`, with `~` expanded."},
     },
     "check_mode": "none",
     "diff": False,
@@ -51,6 +52,8 @@ def run(module):
     """Return the file's checksum, and send its content if the controller asks for it."""
     args = module.args
     path = args["src"]
+    if args["_expand"]:
+        return {"file": path}
     problem = ""
     if os.path.isdir(path):
         problem = "the remote file is a directory, fetch cannot work on directories: %s" % path

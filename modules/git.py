@@ -9,9 +9,8 @@ import os
 import re
 import shlex
 import shutil
-import tempfile
 
-from pyplay.remote.module_utils import files, foresight, git_revisions, phrases, pinning
+from pyplay.remote.module_utils import files, foresight, git_revisions, phrases, pinning, scratch
 
 OPTIONS = {
     "options": {
@@ -465,20 +464,16 @@ def write_archive(repository, result):
         elif not (result["changed"] or os.path.exists(path)):
             result["changed"] = not foresight.only_warns(repository.module, "write the archive " + path)
         return
-    scratch = tempfile.mkdtemp()
-    try:
-        scratch_file = os.path.join(scratch, "archive" + ending)
-        arguments = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
-        arguments += ["--prefix=" + args["archive_prefix"]] if args["archive_prefix"] else []
-        repository.run_or_fail(*arguments + ["HEAD"])
-        if os.path.exists(path) and files.checksum(path) == files.checksum(scratch_file):
-            return
-        result["changed"] = True
-        with files.Replacement(path) as new:
-            files.copy_into(scratch_file, new)
-            new.commit()
-    finally:
-        shutil.rmtree(scratch)
+    scratch_file = os.path.join(scratch.directory(), "archive" + ending)
+    arguments = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
+    arguments += ["--prefix=" + args["archive_prefix"]] if args["archive_prefix"] else []
+    repository.run_or_fail(*arguments + ["HEAD"])
+    if os.path.exists(path) and files.checksum(path) == files.checksum(scratch_file):
+        return
+    result["changed"] = True
+    with files.Replacement(path) as new:
+        files.copy_into(scratch_file, new)
+        new.commit()
 
 
 def move_git_dir(repository, result):

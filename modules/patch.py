@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import channel, files, quoted, staging, trees
+from pyplay.remote.module_utils import channel, files, quoted, scratch, staging, trees
 from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
@@ -140,7 +140,7 @@ def receive_patch(module):
     """Return the path of a temporary file with the patch that the controller sends."""
     import tempfile  # noqa: PLC0415  # needed only if the controller sends the patch
 
-    handle, path = tempfile.mkstemp(prefix=".pyplay-patch-")
+    handle, path = tempfile.mkstemp(prefix=".pyplay-patch-", dir=scratch.directory())
     with os.fdopen(handle, "wb") as stream:
         for piece in channel.request_blob(module.args["_content"]):
             stream.write(piece)

@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, scratch
 from pyplay.remote.module_utils.packaging import openpgp
 
 OPTIONS = {
@@ -100,7 +100,7 @@ def run(module):
     if not module.check_mode:
         import tempfile  # noqa: PLC0415  # needed only to import a key
 
-        with tempfile.NamedTemporaryFile(prefix=".pyplay-") as stream:
+        with tempfile.NamedTemporaryFile(prefix=".pyplay-", dir=scratch.directory()) as stream:
             stream.write(data)
             stream.flush()
             module.run_command([rpm, "--import", stream.name], check=True)

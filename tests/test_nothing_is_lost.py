@@ -144,7 +144,7 @@ PLACES = [
           "test_resources_follow_a_rename_and_are_listed_before_they_are_destroyed"),
     Place("a running command", NAMED, "remote/runner.py", "test_a_command_outlives_its_controller_and_nothing_follows_it"),
     Place("a call's programs, downloads, probes and locks", SCRATCH,
-          "remote/watchdog.py remote/async_job.py remote/child.py remote/module_utils/directories.py "
+          "remote/watchdog.py remote/module_utils/scratch.py remote/async_job.py remote/child.py remote/module_utils/directories.py "
           "remote/module_utils/urls.py remote/module_utils/resources/edit_lock.py "
           "remote/ansible/module_utils/common/respawn.py modules/git.py modules/user.py"),
     Place("the checkout of a pull, under --purge", NAMED, "pull/flow.py", "test_purge_removes_only_a_checkout"),

@@ -194,11 +194,8 @@ THROUGH_A_DESCRIPTOR = ("dir_fd", "descriptor_path", "temporary", "(handle.name"
 REMOVING = {"os.unlink", "os.remove", "os.rmdir"}
 ALLOWED = {
     ("modules/apt.py", "os.rename"): "within /usr/sbin, where only root writes",
-    ("modules/assemble.py", "tempfile.TemporaryDirectory"): "made anew",
     ("modules/cron.py", "tempfile.mkstemp"): "made anew, in a directory that has the sticky bit",
     ("modules/git.py", "shutil.move"): "refused if another user can write to either place or redirect it",
-    ("modules/git.py", "shutil.rmtree"): "a directory that was made anew",
-    ("modules/git.py", "tempfile.mkdtemp"): "made anew",
     ("modules/patch.py", "tempfile.mkstemp"): "made anew",
     ("modules/rpm_key.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("modules/tempfile.py", "tempfile.mkdtemp"): "made anew",
@@ -210,6 +207,7 @@ ALLOWED = {
     ("modules/user.py", "shutil.rmtree"): "a directory that was made anew",
     ("modules/user.py", "tempfile.mkdtemp"): "made anew",
     ("src/pyplay/remote/async_job.py", "os.makedirs"): "the user's own directory; its files go through a descriptor",
+    ("src/pyplay/remote/module_utils/scratch.py", "os.makedirs"): "remote_tmp, by default in the user's own home",
     ("src/pyplay/remote/child.py", "open to write"): "made anew, in the call's own directory",
     ("src/pyplay/remote/module_utils/resources/settings_files.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("src/pyplay/remote/module_utils/examining/wrapper.py", "os.mkdir"): "made anew, in the call's own directory",
@@ -217,7 +215,7 @@ ALLOWED = {
     ("src/pyplay/remote/module_utils/pinning.py", "os.lchown"): "in a tmpfs that only this mount namespace has",
     ("src/pyplay/remote/module_utils/staging.py", "os.utime"): "a descriptor",
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
-    ("src/pyplay/remote/runner.py", "os.mkdir"): "made anew",
+    ("src/pyplay/remote/module_utils/scratch.py", "os.mkdir"): "made anew",
 }
 """Calls in host-side code that write by path, with the reason why they cannot be redirected."""
 

@@ -45,6 +45,8 @@ EFFECTS: dict[str, tuple[str, str, Any]] = {
     "connection.ssh.ssh_executable": ("/opt/ssh", "connection.ssh_executable", "/opt/ssh"),
     "connection.ssh.ssh_extra_args": ("-4", "connection.ssh_extra_args", "-4"),
     "connection.ssh.timeout": ("42", "connection.timeout", 42.0),
+    "connection.ssh.use_tty": ("no", "start.use_tty", False),
+    **{f"connection.{kind}.pipelining": ("yes", "start.pipelining", True) for kind in ("ssh", "local")},
     "connection.local.become_success_timeout": ("17", "become.timeout", 17.0),
     **{
         f"become.{method}.{option}": row
@@ -61,10 +63,10 @@ EFFECTS: dict[str, tuple[str, str, Any]] = {
 }
 IDLE = frozenset(
     {
-        "connection.local.become_strip_preamble", "connection.local.pipelining",
+        "connection.local.become_strip_preamble",
         *(f"connection.ssh.{name}" for name in (
-            "control_path", "control_path_dir", "password_mechanism", "pipelining", "scp_executable", "scp_extra_args",
-            "sftp_batch_mode", "sftp_executable", "sftp_extra_args", "ssh_transfer_method", "sshpass_prompt", "use_tty",
+            "control_path", "control_path_dir", "password_mechanism", "scp_executable", "scp_extra_args",
+            "sftp_batch_mode", "sftp_executable", "sftp_extra_args", "ssh_transfer_method", "sshpass_prompt",
             "verbosity",
         )),
     }

@@ -4,7 +4,7 @@ import pytest
 
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.tasks.hosts.connection_options import Destination
-from pyplay.tasks.remote import named_shell
+from pyplay.tasks.raw_commands import named_shell
 
 
 @pytest.mark.parametrize(

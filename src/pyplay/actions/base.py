@@ -125,8 +125,17 @@ class Remote(Protocol):
         """
         ...
 
-    async def raw(self, command: str, *, executable: str | None = None, stdin: bytes = b"") -> dict[str, Any]:
-        """Run a shell command line on the host, without using Python there. Return `rc`, `stdout` and `stderr`."""
+    async def raw(
+        self, command: str, *, executable: str | None = None, stdin: bytes = b"", terminal: bool = False
+    ) -> dict[str, Any]:
+        """Run a shell command line on the host, without using Python there. Return `rc`, `stdout` and `stderr`.
+
+        With `terminal`, it runs on one if the setting `use_tty` applies. All its output is then in `stdout`.
+        """
+        ...
+
+    async def temporary_places(self) -> tuple[str, ...]:
+        """Return `remote_tmp` as it is written, and then the `system_tmpdirs`."""
         ...
 
     async def reset(self, connect_timeout: float | None = None) -> None:

@@ -43,6 +43,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
     args = _OPTIONS.check(call.args)
     if call.check_mode:
         return {"skipped": True, "msg": "check mode not (yet) supported for this module"}
+    if src.startswith("~"):
+        src = await _expand_home(call, src, dest)
     target = inputs.on_controller(
         _local_path, call.templar.basedir, call.delegate or call.host, src, dest, args["flat"]
     )
@@ -66,6 +68,14 @@ async def run(call: ActionCall) -> dict[str, Any]:
         return await _describe(call, incoming, target, result)
     finally:
         incoming.discard()
+
+
+async def _expand_home(call: ActionCall, src: str, dest: str) -> str:
+    """Return `src` with the host's directory in place of `~` or `~user`. The file's own name stays the playbook's."""
+    user, slash, rest = src.partition("/")
+    home = (await call.remote.module("fetch", {"src": user, "dest": dest, "_expand": True})).get("file")
+    is_path = isinstance(home, str) and home.startswith("/") and home.isprintable()
+    return posixpath.normpath(str(home)).rstrip("/") + slash + rest if is_path and rest else src
 
 
 def _finish(

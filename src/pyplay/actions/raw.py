@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 OPTIONS = {
     "options": {
         "_raw_params": {"type": "str", "doc": "The command line, passed to the shell unchanged."},
-        "executable": {"type": "str", "doc": "The shell; defaults to the connection's."},
+        "executable": {"type": "str", "doc": "The shell's command line; defaults to the connection's."},
     },
     "others": "ignored",  # as in Ansible
     "check_mode": "none",
@@ -32,7 +32,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionFailed("no command given")
     if call.check_mode:
         return {"skipped": True}
-    result = {"changed": True, **await call.remote.raw(command, executable=text(args, "executable"))}
+    result = {"changed": True, **await call.remote.raw(command, executable=text(args, "executable"), terminal=True)}
     if result["rc"]:
         result.update(failed=True, msg="non-zero return code")
     return result

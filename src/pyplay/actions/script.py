@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import read_bytes, search
 from pyplay.actions.options import Options, text
+from pyplay.connection.base import DEFAULT_SHELL
+from pyplay.connection.shells import for_each_place, quoted_path
 from pyplay.source import inputs
 from pyplay.source.decoding import shebang_problem
 
@@ -35,13 +37,15 @@ OPTIONS = {
 }
 _OPTIONS = Options("script", OPTIONS)
 
-# The script arrives on standard input, is stored in a private directory, and is removed after it runs. Its arguments
-# end the line, since they may hold pipes, redirections and comments.
+# The script arrives on standard input, is stored in a private directory, and is removed after it runs. `test -x` fails
+# where programs may not run. The script's arguments end the line, since they may hold pipes, redirections and comments.
 _COMMAND_TEMPLATE = (
-    'm=$(umask); umask 077; d=$(mktemp -d "${{TMPDIR:-/tmp}}/pyplay-XXXXXXXXXX") || exit 1; trap \'rm -rf "$d"\' EXIT; '
-    "trap 'exit 129' HUP; trap 'exit 143' TERM; "
-    'head -c {size} > "$d"/{name} && chmod 700 "$d"/{name} || exit 1; umask "$m"; '
-    'exec < /dev/null; {chdir}{executable}"$d"/{name} {arguments}'
+    "m=$(umask); umask 077; d=; trap 'rm -rf \"$d\"' EXIT; trap 'exit 129' HUP; trap 'exit 143' TERM; "
+    '{each_place}; do test -d "$t" && d=$(cd "$t" && mktemp -d "$PWD/pyplay-XXXXXXXXXX" 2>/dev/null) '
+    '&& true > "$d"/{name} && chmod 700 "$d"/{name} && test {usable} "$d"/{name} && break; rm -rf "$d"; d=; done; '
+    'test -n "$d" || {{ echo "no directory can hold and run the script: set remote_tmp" >&2; exit 126; }}; '
+    'head -c {size} > "$d"/{name} || exit 1; umask "$m"; '
+    'stty min 0 opost onlcr 2>/dev/null || exec < /dev/null; {chdir}{executable}"$d"/{name} {arguments}'
 )
 
 
@@ -65,13 +69,17 @@ async def run(call: ActionCall) -> dict[str, Any]:
     content = read_bytes(call, path, decrypt=args["decrypt"])
     executable = text(args, "executable")
     command = _COMMAND_TEMPLATE.format(
+        each_place=for_each_place(await call.remote.temporary_places()),
+        usable="-r" if executable else "-x",
         size=len(content),
         name=shlex.quote(os.path.basename(path)),  # noqa: PTH119  # a plain string from a user
-        chdir=f"cd {_quote_path(chdir)} || exit; " if chdir else "",
+        chdir=f"cd {quoted_path(chdir)} || exit; " if chdir else "",
         executable=f"{executable} " if executable else "",
         arguments=arguments,
     )
-    result = {"changed": True, **await call.remote.raw(command, stdin=content)}
+    connection, _ = await call.remote.route()
+    shell = connection.shell_executable if connection.shell_type == "sh" else DEFAULT_SHELL
+    result = {"changed": True, **await call.remote.raw(command, executable=shell, stdin=content, terminal=True)}
     if not executable and (problem := shebang_problem(content)):
         result["warnings"] = [f"the host cannot use the #! line of {path}: {problem}"]
     if result["rc"]:
@@ -111,13 +119,5 @@ async def _skip_reason(call: ActionCall) -> str:
 
 
 async def _exists(call: ActionCall, path: str) -> bool:
-    result = await call.remote.raw(f"test -e {_quote_path(path)}")
+    result = await call.remote.raw(f"test -e {quoted_path(path)}")
     return result["rc"] == 0
-
-
-def _quote_path(path: str) -> str:
-    """Quote `path` for a shell, leaving a leading `~` for the shell to expand."""
-    if not path.startswith("~"):
-        return shlex.quote(path)
-    home, slash, rest = path.partition("/")
-    return home + slash + (shlex.quote(rest) if rest else "")

@@ -40,7 +40,7 @@ class PluginOption:
     variables: tuple[str, ...] = ()
 
 
-_MEMORY = "modules run from memory, nothing is copied to the host"
+_OWN_FILES = "the user of a task creates its temporary files, so no other user has to read them"
 _SAME_CONNECTION = "files are transferred over the existing connection"
 _PASSWORDS = "pyplay answers SSH prompts itself"
 _ROWS = {row.name: row for row in SETTINGS}
@@ -256,7 +256,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
     *(
         _option(
             f"shell.sh.{name}",
-            _foreign(kind, default, doc, _MEMORY, env=env, ini=f"defaults.{key}"),
+            _foreign(kind, default, doc, _OWN_FILES, env=env, ini=f"defaults.{key}"),
             variables=variable,
         )
         for name, kind, default, doc, env, key, variable in (
@@ -279,15 +279,6 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
                 "common_remote_group",
             ),
             (
-                "system_tmpdirs",
-                SettingKind.LIST,
-                ("/var/tmp", "/tmp"),  # noqa: S108  # only a default to display; nothing is written there
-                "System-wide temporary directories.",
-                "ANSIBLE_SYSTEM_TMPDIRS",
-                "system_tmpdirs",
-                "system_tmpdirs",
-            ),
-            (
                 "world_readable_temp",
                 SettingKind.BOOL,
                 False,
@@ -300,6 +291,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
     ),
     _option("shell.sh.async_dir", "async_dir", variables="async_dir"),
     _option("shell.sh.remote_tmp", "remote_tmp", variables="remote_tmp"),
+    _option("shell.sh.system_tmpdirs", "system_tmpdirs", variables="system_tmpdirs"),
     _option("vars.host_group_vars._valid_extensions", "yaml_valid_extensions"),
     _option(
         "vars.host_group_vars.stage",

@@ -210,10 +210,15 @@ class Settings:
     )
     remote_tmp: str = setting(
         "~/.ansible/tmp",
-        "Directory for temporary files on the host.",
+        "Directory on the host for scripts, archives and other temporary files.",
         env="ANSIBLE_REMOTE_TEMP ANSIBLE_REMOTE_TMP",
         ini="defaults.remote_tmp",
-        no_effect=_RUNS_FROM_MEMORY,
+    )
+    system_tmpdirs: tuple[str, ...] = setting(
+        ("/var/tmp", "/tmp"),  # noqa: S108  # only private directories are made there
+        "Directories to use if a task's user cannot write to remote_tmp.",
+        env="ANSIBLE_SYSTEM_TMPDIRS",
+        ini="defaults.system_tmpdirs",
     )
     log_path: str | None = setting(
         None,
@@ -577,7 +582,12 @@ class Settings:
         ini="defaults.connection_password_file",
         kind=SettingKind.PATH,
     )
-    executable: str = setting("/bin/sh", "Shell on the host.", env="ANSIBLE_EXECUTABLE", ini="defaults.executable")
+    executable: str = setting(
+        "/bin/sh",
+        "Command line of the shell that starts tasks on the host.",
+        env="ANSIBLE_EXECUTABLE",
+        ini="defaults.executable",
+    )
     interpreter_python: str = setting(
         "auto",
         "Python on the host: a path, or auto to search for it.",
@@ -625,10 +635,9 @@ class Settings:
     )
     pipelining: bool = setting(
         False,
-        "Run modules without temporary files on the host.",
+        "Give modules no terminal. They run from memory either way.",
         env="ANSIBLE_PIPELINING ANSIBLE_SSH_PIPELINING",
         ini="defaults.pipelining connection.pipelining ssh_connection.pipelining",
-        no_effect=_RUNS_FROM_MEMORY,
     )
     ssh_control_path: str | None = setting(
         None,
@@ -660,10 +669,9 @@ class Settings:
     )
     ssh_use_tty: bool = setting(
         True,
-        "Request a terminal on the host.",
+        "Give tasks a terminal on the host. The output of raw and script then is one stream, with CRLF.",
         env="ANSIBLE_SSH_USETTY",
         ini="ssh_connection.usetty",
-        no_effect="a terminal is requested when sudo needs one",
     )
     # become
     become: bool = setting(False, "Become another user.", env="ANSIBLE_BECOME", ini="privilege_escalation.become")

@@ -11,11 +11,13 @@ import subprocess
 import termios
 import tty
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.connection.stream import ByteQueue, FlowControl
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.startup.dataclass import dataclass
+from pyplay.startup.portable import restore_users_limits
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -238,7 +240,6 @@ class LocalConnection:
         terminal: int | None = None,
     ) -> subprocess.Popen[bytes]:
         directory = self._options.directory
-        preexec = None if terminal is None else (lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0) and None)
         try:
             return subprocess.Popen(
                 list(argv),
@@ -250,7 +251,7 @@ class LocalConnection:
                 pass_fds=setup.descriptors,
                 start_new_session=True,
                 bufsize=0,
-                preexec_fn=preexec,  # noqa: PLW1509  # only for a terminal, and it calls nothing but ioctl
+                preexec_fn=partial(_prepare_child, terminal),  # noqa: PLW1509  # it makes only system calls
             )
         except OSError as error:
             if error.errno not in (errno.ENOENT, errno.EACCES, errno.ENOTDIR, errno.ENOEXEC):
@@ -259,6 +260,14 @@ class LocalConnection:
             return subprocess.Popen(
                 failing_argv, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True, bufsize=0
             )
+
+
+def _prepare_child(terminal: int | None) -> None:
+    """Undo what pyplay has changed in its own process, and take the terminal if there is one."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    restore_users_limits()
+    if terminal is not None:
+        fcntl.ioctl(0, termios.TIOCSCTTY, 0)
 
 
 async def _wait_for_exit(child: subprocess.Popen[bytes]) -> None:

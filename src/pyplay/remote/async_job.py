@@ -17,7 +17,8 @@ import time
 
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.module_utils.boot import boot_id
-from pyplay.remote.watchdog import kill_group, remove_tree
+from pyplay.remote.module_utils.scratch import remove_tree
+from pyplay.remote.watchdog import kill_group
 
 GRACE = 30  # seconds between SIGTERM and SIGKILL
 DIRECTORY = "~/.ansible_async"
@@ -59,7 +60,7 @@ def detach(job, folder, run, inputs):
     try:
         os.setsid()
         if not os.fork():
-            watch(job["limit"], (directory_fd, os.path.basename(path)), status, folder, run, inputs)
+            watch(job["limit"], (directory_fd, path), status, folder, run, inputs)
     finally:
         os._exit(0)
 
@@ -73,10 +74,11 @@ def print_result(result):
 def watch(limit, file, status, folder, run, inputs):
     """Run the module, wait for it to finish or time out, and record its result.
 
-    `file` locates the status file. It is a pair: the file descriptor of the directory, and the file name.
+    `file` locates the status file. It is a pair: the file descriptor of its directory, and its path.
     """
     null = os.open(os.devnull, os.O_RDWR)
-    out, err = tempfile.TemporaryFile(), tempfile.TemporaryFile()  # noqa: SIM115  # stays open
+    directory, name = os.path.split(file[1])
+    out, err = (tempfile.TemporaryFile(dir=directory) for _ in range(2))  # noqa: SIM115  # stays open
     pid = os.fork()
     if not pid:
         os.setsid()
@@ -91,7 +93,7 @@ def watch(limit, file, status, folder, run, inputs):
         result = {"failed": True, "msg": "Timeout exceeded", "child_pid": pid}
     else:
         result = outcome(wait_status, read_text(out), read_text(err))
-    write_status(*file, content=dict(result, **dict(status, finished=1)))
+    write_status(file[0], name, content=dict(result, **dict(status, finished=1)))
     if folder:
         remove_tree(folder)
 

@@ -6,6 +6,7 @@ module, the child executes the module as a program.
 
 Several functions take `pipes`, a dict of (read end, write end) pairs:
 
+- 0 is the master and the slave of the call's terminal, if it has one.
 - 1 and 2 are the pipes for stdout and stderr.
 - 3 is the pipe to the Runner, and 4 is the pipe from the Runner. They exist only if the call transfers file content
   (see
@@ -20,6 +21,7 @@ import io
 import os
 import sys
 
+from pyplay.remote import terminal
 from pyplay.remote.module_utils import json_text
 
 JSON_ARGS = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
@@ -88,8 +90,10 @@ def detach_from_runner(runner, pipes):
     for number in set(runner.descriptors()).union(runner_ends):
         if number > 2:
             os.close(number)
-    null = os.open("/dev/null", os.O_RDWR)
-    for number, source in ((0, null), (1, pipes[1][1]), (2, pipes[2][1])):
+    if 0 in pipes:
+        terminal.take(pipes[0][1])
+    stdin = os.dup(pipes[0][1]) if 0 in pipes else os.open("/dev/null", os.O_RDWR)
+    for number, source in ((0, stdin), (1, pipes[1][1]), (2, pipes[2][1])):
         os.dup2(source, number)
         if source > 2:
             os.close(source)
@@ -130,6 +134,7 @@ def exit_child(status):
             sys.modules["atexit"]._run_exitfuncs()  # noqa: SLF001  # as the interpreter does at exit
         sys.stdout.flush()
         sys.stderr.flush()
+        terminal.release()
     except BaseException:  # there is no way left to report it
         status = status or 1
     finally:
@@ -238,7 +243,7 @@ def readable_descriptor(data):
         return read_end
     import tempfile  # noqa: PLC0415  # imported on demand
 
-    with tempfile.TemporaryFile() as file:
+    with io.open(os.memfd_create("args"), "w+b") if hasattr(os, "memfd_create") else tempfile.TemporaryFile() as file:
         file.write(data)
         file.seek(0)
         return os.dup(file.fileno())
@@ -290,7 +295,12 @@ def run_program(call, module, sources, pipes):
         command.append(os.path.join(call.folder, "args"))
     write_file(os.path.join(call.folder, "stdin"), arguments, 0o600)
     os.dup2(os.open(os.path.join(call.folder, "stdin"), os.O_RDONLY), 0)
-    _signal.signal(_signal.SIGPIPE, _signal.SIG_DFL)
+    for number in (_signal.SIGPIPE, _signal.SIGXFSZ):  # Python ignores these
+        _signal.signal(number, _signal.SIG_DFL)
+    pid = os.fork() if terminal.is_owned() else 0  # the terminal must be released when the program has ended
+    if pid:
+        status = os.waitpid(pid, 0)[1]
+        raise SystemExit(128 + os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status))
     try:
         os.execvp(command[0], command)
     except OSError as error:

@@ -31,10 +31,12 @@ import sys
 import time
 import zlib
 
+from pyplay.remote import terminal
 from pyplay.remote.child import become_module, make_streams, prepare_module
 from pyplay.remote.module_utils import json_text
+from pyplay.remote.module_utils.scratch import make_directory, remove_tree
 from pyplay.remote.shared_child import SharedChild, become_shared_child
-from pyplay.remote.watchdog import Watchdog, kill_group, kill_one, remove_tree
+from pyplay.remote.watchdog import Watchdog, kill_group, kill_one
 
 SETUP, CALL, CANCEL, PING, CHUNK, NEED, RESULT, LINE, ACK, OUT, ERR, STREAM, RENEW, BARRED = range(1, 15)
 CLOSE, PROCEED, CANCELLED = range(15, 18)
@@ -153,6 +155,7 @@ class Pipe:
     """The Runner's end of a pipe from a child.
 
     `kind` is OUT for stdout, ERR for stderr, or LINE for the module's messages to the Runner (`module_utils.channel`).
+    It is None for the call's terminal, whose output is dropped.
     """
 
     def __init__(self, runner, call, fd, kind):
@@ -182,7 +185,9 @@ class Pipe:
         if data:
             self.chunks.append(data)
             self.size += len(data)
-            if self.kind == LINE:
+            if self.kind is None:
+                self.take_buffer()
+            elif self.kind == LINE:
                 self.forward_messages()
             elif self.size > MAX_BUFFERED:
                 self.runner.send(frame(self.kind, self.call.number, None, self.take_buffer()))
@@ -486,6 +491,7 @@ class Runner:
         for digest, size, compiled in header.get("new", ()):
             self.sources.add_part(digest, zlib.decompress(body[offset : offset + size]), compiled)
             offset += size
+        self.sources.runner_table.update(header.get("own", ()))
         if "describe" in header:
             self.modules[header["module"]] = Module(header["describe"])
         return body[offset:] if offset else body
@@ -588,12 +594,16 @@ class Runner:
             self.preload(module)
         shared = call.header.get("shared") and module.prepared is not None and self.shared_child is None
         if not python or call.header.get("fresh"):
-            call.folder = make_folder()
+            call.folder = make_directory(call.header["tmp"], executable=True)
         elif module.prepared is not None:
             # Parsing is faster here than in a newly forked child.
             call.parsed_args = json_text.read(call.body[: call.header["args"]].decode())["ANSIBLE_MODULE_ARGS"]
         # Pipes 1 and 2 are the child's stdout and stderr. 3 is the channel from the child, and 4 the channel to it.
         pipes = {kind: os.pipe() for kind in ((1, 2, 3, 4) if shared or call.header.get("channel") else (1, 2))}
+        pair = terminal.open_pair() if call.header.get("tty") else None
+        if pair:
+            pipes[0] = pair
+        enter_usable_directory()
         pid = os.fork()
         if not pid and shared:
             become_shared_child(self, call, pipes)
@@ -606,7 +616,7 @@ class Runner:
             call.folder = None  # the async job removes it
         call.slot = self.watchdog.register(pid, call.folder)
         self.calls[call.number] = call
-        for kind, meaning in ((1, OUT), (2, ERR), (3, LINE)):
+        for kind, meaning in ((1, OUT), (2, ERR), (3, LINE), (0, None)):
             if kind in pipes:
                 os.close(pipes[kind][1])
                 call.pipes.append(Pipe(self, call, pipes[kind][0], meaning))
@@ -774,18 +784,15 @@ def preload_nss():
                 continue
 
 
-def make_folder():
-    """Create a private directory for a program, preferably on a file system that allows execution."""
-    home = os.path.expanduser("~")
-    places = [os.environ.get("TMPDIR", "/tmp"), "/tmp", "/var/tmp", home, "/dev/shm"]
-    for noexec in (False, True):
-        for place in places:
-            try:
-                if not noexec and os.statvfs(place).f_flag & getattr(os, "ST_NOEXEC", 0):
-                    continue
-                folder = os.path.join(place, ".pyplay-" + os.urandom(12).hex())
-                os.mkdir(folder, 0o700)
-            except OSError:
-                continue
-            return folder
-    raise OSError("no directory for a temporary program: tried " + ", ".join(places))
+def enter_usable_directory():
+    """Leave a working directory that is gone, or that this user cannot read, such as the login user's home."""
+    try:
+        if os.access(os.getcwd(), os.R_OK | os.X_OK):
+            return
+    except OSError:
+        pass  # it has been removed
+    for path in (os.path.expanduser("~"), "/var/tmp", "/tmp", "/"):
+        if path == "/" or os.access(path, os.R_OK | os.W_OK | os.X_OK):
+            os.chdir(path)
+            os.environ["PWD"] = path
+            return

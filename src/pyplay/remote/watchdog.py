@@ -10,6 +10,8 @@ import mmap
 import os
 import time
 
+from pyplay.remote.module_utils.scratch import remove_tree
+
 SLOT_SIZE = 512
 SLOT_COUNT = 128
 GRACE = 5
@@ -28,21 +30,6 @@ def kill_one(pid):
     """Kill a single process, if it is still there."""
     try:
         os.kill(pid, _signal.SIGKILL)
-    except OSError:
-        return
-
-
-def remove_tree(path):
-    """Remove a directory tree, ignoring errors."""
-    for folder, folders, files in os.walk(path, topdown=False):
-        for name in folders + files:
-            full = os.path.join(folder, name)
-            try:
-                (os.rmdir if os.path.isdir(full) and not os.path.islink(full) else os.unlink)(full)
-            except OSError:
-                continue
-    try:
-        os.rmdir(path)
     except OSError:
         return
 

@@ -13,8 +13,11 @@ import json
 import shlex
 from typing import TYPE_CHECKING, Any
 
+from pyplay.connection.base import DEFAULT_SHELL
 from pyplay.connection.become.start import NotStarted, start_program
+from pyplay.connection.shells import command_line, with_arguments
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.remote.module_utils.scratch import places_in
 from pyplay.shipping.bytecode import BYTECODE
 from pyplay.shipping.interpreter import (
     CANDIDATES,
@@ -92,7 +95,9 @@ class RunnerClient:
         candidates: Sequence[str] = CANDIDATES,
         share: bool = True,
         limits: SessionLimits = LIMITS,
+        shell: str = DEFAULT_SHELL,
     ) -> None:
+        self._shell = shell
         self._connection = connection
         self._share, self._limits = share, limits
         self._become = become
@@ -123,6 +128,7 @@ class RunnerClient:
         candidates: Sequence[str] = CANDIDATES,
         share: bool = True,
         limits: SessionLimits = LIMITS,
+        shell: str = DEFAULT_SHELL,
     ) -> RunnerClient:
         """Start a Runner on a host, and return its client.
 
@@ -138,6 +144,7 @@ class RunnerClient:
             candidates: The Pythons that discovery tries, in order.
             share: Whether small built-in modules may reuse one process on the host, instead of forking for each call.
             limits: The limits on silence and output.
+            shell: The command line of the shell that starts Python, such as `/bin/bash -l`.
         """
         client = cls(
             connection,
@@ -149,6 +156,7 @@ class RunnerClient:
             candidates=candidates,
             share=share,
             limits=limits,
+            shell=shell,
         )
         client._session = await client._start_runner()
         return client
@@ -203,6 +211,7 @@ class RunnerClient:
         job: AsyncJob | None = None,
         terms: Mapping[str, Any] | None = None,
         quota: Quota | None = None,
+        terminal: bool = False,
     ) -> ModuleCall:
         """Encode a call of `module`, ready to be sent.
 
@@ -218,6 +227,7 @@ class RunnerClient:
             terms: Instructions that make the call also report the resources that it manages, as plans and applies
                 need. See `remote.module_utils.examining`.
             quota: Counts the module's output. The call fails if the output does not fit.
+            terminal: Whether the programs that the module starts get a terminal. Those of an async job never do.
         """
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
@@ -234,6 +244,10 @@ class RunnerClient:
             options["shared"] = True
             if module.name == "copy" and isinstance(size := args.get("_size"), int) and size <= MAX_ATTACHED_BLOB:
                 options["lane"] = _SMALL_COPIES
+        elif terminal and job is None:
+            options["tty"] = True
+        if "fresh" in options or module.style not in ("pyplay", "python"):
+            options["tmp"] = places_in(dict(args))
         if terms is not None and not module.builtin:
             options["terms"] = terms
             if plain:
@@ -301,6 +315,8 @@ class RunnerClient:
     async def _start_runner(self) -> RunnerSession:
         self.marker = marker = new_marker()
         argv = interpreter_command(self._requested_interpreter, marker, self._candidates)
+        if self._shell != DEFAULT_SHELL:
+            argv = with_arguments(self._shell, "-c", f"exec {command_line(argv, 'sh')}")
         # On a distant host, send the Runner's source at once. Waiting to learn whether the host can use our bytecode
         # would cost a round trip.
         is_distant = self._connection.has_high_latency

@@ -14,6 +14,7 @@ import secrets
 import shlex
 from typing import TYPE_CHECKING
 
+from pyplay.connection.shells import quoted_path
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, TOO_OLD
 from pyplay.startup.dataclass import dataclass
@@ -87,20 +88,14 @@ def interpreter_command(interpreter: str | None, marker: str, candidates: Sequen
     if _SHELL_SAFE.fullmatch(interpreter) and not interpreter.startswith("~"):
         return [interpreter, *_FLAGS.split(), BOOTSTRAP, marker]
     # Only the host can tell a path with spaces from a program with arguments.
-    path = _quoted_path(interpreter)
+    path = quoted_path(interpreter)
     try:
         program, *arguments = shlex.split(interpreter)
     except ValueError:  # a lone quote, as in /Users/o'neil
         program, arguments = interpreter, []
-    words = f"{_quoted_path(program)} {shlex.join(arguments)}"
+    words = f"{quoted_path(program)} {shlex.join(arguments)}"
     line = f'test -f {path} && exec {path} {_FLAGS} "$0" "$1"; exec {words} {_FLAGS} "$0" "$1"'
     return ["/bin/sh", "-c", line, BOOTSTRAP, marker]
-
-
-def _quoted_path(path: str) -> str:
-    """Quote `path` for a shell, but leave a leading `~` or `~user` for the shell to expand."""
-    home, _, rest = path.partition("/")
-    return f"{home}/{shlex.quote(rest)}" if re.fullmatch(r"~[\w.-]*", home) else shlex.quote(path)
 
 
 def _with_last_resort(candidates: Sequence[str]) -> list[str]:

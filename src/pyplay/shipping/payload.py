@@ -11,11 +11,11 @@ import re
 import zlib
 from functools import cache
 from hashlib import sha256
-from pathlib import Path
 from typing import Any
 
 from pyplay.shipping.bytecode import code_of
 from pyplay.shipping.bytecode_cache import cached
+from pyplay.shipping.parts import REMOTE_DIRECTORY, Part
 from pyplay.shipping.prepared import FORMAT, LEVEL, strip_docs
 
 INIT = "/__init__.py"
@@ -23,13 +23,14 @@ EMPTY_PACKAGES = ("pyplay" + INIT, "pyplay/remote" + INIT)  # their contents are
 PARTS = (
     "module_utils/__init__.py",
     "module_utils/json_text.py",
-    "module_utils/boot.py",
+    "module_utils/scratch.py",
     "watchdog.py",
+    "terminal.py",
     "child.py",
     "shared_child.py",
-    "async_job.py",
     "runner.py",
 )
+JOB_PARTS = ("module_utils/boot.py", "async_job.py")  # sent with the first async job
 ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
 _INDENT = re.compile(rb"^(?:    )+")
 _OPTIONAL_SPACE = re.compile(rb"(?<=[,:=+<>-]) | (?=[=+<>!-])")
@@ -43,9 +44,8 @@ def runner_payload(*, compiled: bool = False) -> bytes:
     If `compiled` is true, the payload contains bytecode, provided that the bytecode can be cached. The host's Python
     must then use the same bytecode format.
     """
-    folder = Path(__file__).resolve().parent.parent / "remote"
-    entry_path = folder / "sources.py"
-    sources = {f"pyplay/remote/{path}": (folder / path).read_bytes() for path in PARTS}
+    entry_path = REMOTE_DIRECTORY / "sources.py"
+    sources = {f"pyplay/remote/{path}": (REMOTE_DIRECTORY / path).read_bytes() for path in PARTS}
     entry_source = entry_path.read_bytes()
     digest = sha256(b"\0".join((entry_source, *sources.values()))).hexdigest()
     payloads = cached(
@@ -54,6 +54,13 @@ def runner_payload(*, compiled: bool = False) -> bytes:
         lambda: (_source_payload(entry_source, sources), _bytecode_payload(entry_source, sources)),
     )
     return payloads[compiled] if payloads else _source_payload(entry_source, sources)
+
+
+@cache
+def job_parts() -> tuple[Part, ...]:
+    """Return the parts that a Runner needs only for async jobs."""
+    paths = {f"pyplay/remote/{path}": str(REMOTE_DIRECTORY / path) for path in JOB_PARTS}
+    return tuple(Part.of_builtin(path[:-3].replace("/", "."), path, file) for path, file in paths.items())
 
 
 def compact(source: bytes) -> bytes:

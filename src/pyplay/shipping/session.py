@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
 from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
+from pyplay.shipping.payload import job_parts
 from pyplay.shipping.quota import cost_of
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
@@ -312,6 +313,11 @@ class RunnerSession:
                 new.append([part.digest, len(body[-1]), as_code])
             header["new"] = new
             self._sent.update(new_parts, (module.digest,))
+        if "job" in options and "job" not in self._sent:
+            self._sent.add("job")
+            header["own"] = {part.name: [part.digest, part.path, False] for part in job_parts()}
+            header["new"] = new + [[part.digest, len(part.packed), False] for part in job_parts()]
+            body += [part.packed for part in job_parts()]
         body.append(args)
         if plain:
             header["plain"] = True

@@ -10,6 +10,7 @@ from contextlib import suppress
 USUAL_OPEN_FILES = 1024  # Linux's default; that of macOS is 256
 RAISED_OPEN_FILES = 10240  # the most that macOS always grants
 _MAX_PATH_BYTES = 1024  # what F_GETPATH needs
+_users_limit: list[tuple[int, int]] = []  # the limit on open files, if it was raised
 
 
 def usable_cpus() -> int:
@@ -24,6 +25,13 @@ def allow_enough_open_files() -> None:
         wanted = RAISED_OPEN_FILES if hard == resource.RLIM_INFINITY else min(hard, RAISED_OPEN_FILES)
         with suppress(ValueError, OSError):  # the kernel has a lower limit of its own
             resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
+            _users_limit.append((soft, hard))
+
+
+def restore_users_limits() -> None:
+    """Undo `allow_enough_open_files`, in a process that is about to run a task."""
+    if _users_limit:
+        resource.setrlimit(resource.RLIMIT_NOFILE, _users_limit[0])
 
 
 def name_the_user() -> None:

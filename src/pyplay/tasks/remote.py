@@ -14,13 +14,13 @@ from collections.abc import Mapping
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.connection.base import DEFAULT_SHELL, CommandConnection
-from pyplay.connection.kinds import LOGIN_KINDS
+from pyplay.connection.base import DEFAULT_SHELL, CommandConnection, Completed
 from pyplay.connection.peer import Peer, host_key_of
 from pyplay.contract.hints import add_become_hint
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import PlaybookError, PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
+from pyplay.remote.module_utils.no_log import logins_in, texts_in
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.quota import cost_of
@@ -40,25 +40,19 @@ from pyplay.tasks.lookahead.guard import refuse_ahead
 
 with late_modules(
     *(
-        "pyplay.connection.become.start",
-        "pyplay.connection.login.shells",
-        "pyplay.shipping.session",
+        "pyplay.connection.shells",
         "pyplay.tasks.activity",
         "pyplay.tasks.hosts.connection_options",
         "pyplay.tasks.live_output",
-        "secrets",
+        "pyplay.tasks.raw_commands",
     )
 ):
-    import secrets
-
-    from pyplay.connection.become import start as become
-    from pyplay.connection.login import shells
-    from pyplay.shipping import session
-    from pyplay.tasks import activity, live_output
+    from pyplay.connection import shells
+    from pyplay.tasks import activity, live_output, raw_commands
     from pyplay.tasks.hosts import connection_options
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
+    from collections.abc import Callable
     from contextlib import AbstractContextManager
 
     from pyplay.actions.base import Action, ActionCall
@@ -78,10 +72,8 @@ if TYPE_CHECKING:
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
 _MAX_MODULE_SECRETS = 1000
-_CHUNK = 1 << 16
+_USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
-_STDERR_PREFIX = "E-"  # prefixes the marker that is written to standard error
-_NO_SUCH_PROGRAM = (126, 127)  # a shell's exit codes for a program that it cannot run
 
 
 class HostServices(Protocol):
@@ -171,7 +163,11 @@ class TaskRemote:
         gate.before_call(module, destination, args)
         runner = await self._access.connections.runner(destination, self._request.owner)
         await self._close_blocking_runners(module.name, args, destination)
-        module_args = {**_for_json(args), **self._internal_arguments(module, destination, check_mode=check_mode)}
+        module_args = _for_json(args)
+        secrets = self._keep_secrets(module, module_args)
+        module_args |= self._internal_arguments(module, destination, check_mode=check_mode)
+        if module.style == "python" or (secrets and module.style == "pyplay"):
+            module_args["_ansible_secrets"] = secrets  # to be left out of the host's log
         interpreters = (
             await self._context.evaluator.run(self._interpreters, module, destination.connection.kind)
             if module.shebang_program
@@ -192,6 +188,7 @@ class TaskRemote:
             interpreters=interpreters,
             job=job,
             terms=terms,
+            terminal=destination.start.use_tty and not destination.start.pipelining,
             quota=self._context.quota_of(self._request.owner),
         )
         self._request.sent.append(call.status)
@@ -220,6 +217,21 @@ class TaskRemote:
         self._note_interpreter(result, runner, destination)
         self._answered = destination, runner
         return result
+
+    def _keep_secrets(self, module: BuiltModule, args: Mapping[str, Any]) -> list[str]:
+        """Mask the secret arguments of a call from now on. Return all the secrets that occur in `args`."""
+        secrets, texts = self._request.templar.environment.secrets, texts_in(args)
+        for text in texts_in([args[name] for name in module.secret_options if name in args])[:_MAX_MODULE_SECRETS]:
+            secrets.add(text, derived=True)  # a host may have chosen it
+        joined = "\0".join(texts)
+        self._keep_url_passwords(joined)
+        return secrets.parts_of(joined)
+
+    def _keep_url_passwords(self, text: str) -> None:
+        """Mask the `user:password` of the URLs in `text` from now on. The password alone may be a common word."""
+        for login in logins_in(text)[:_MAX_MODULE_SECRETS]:
+            if login.partition(":")[2]:
+                self._request.templar.environment.secrets.add(login, derived=True)
 
     def _live_output(self) -> live_output.LiveOutput | None:
         """Return what shows the output of a command while it runs, or None if it is not shown. Raises NotAhead."""
@@ -352,57 +364,39 @@ class TaskRemote:
             return error
         return RunnerError(f"{error.reason}; it was killed on the host while the module was running")
 
-    async def raw(self, command: str, *, executable: str | None = None, stdin: bytes = b"") -> dict[str, Any]:
+    async def raw(
+        self, command: str, *, executable: str | None = None, stdin: bytes = b"", terminal: bool = False
+    ) -> dict[str, Any]:
         """Run a shell command line on the host, without needing Python there. Return `rc`, `stdout` and `stderr`.
 
         Over SSH, the user's login shell normally runs the line, as with `ssh host 'line'`. The configured shell is used
-        instead if it is not the default, or if the task uses become.
+        instead if it is not the default, or if the task uses become. `terminal` asks for one, if `use_tty` allows it.
         """
         destination = await self._prepare()
         self._check_lost()
         connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
+        self._keep_url_passwords(command)
         self._request.sent.append(CallStatus(CallState.SENT))
-        marker, live = f"PYPLAY-{secrets.token_hex(8)}", self._live_output()
-        shell = executable or named_shell(destination)
-        family = destination.connection.shell_type if shell is None else "sh"
-        exports = shells.exports(self._environment, family)
+        live, shell = self._live_output(), executable or raw_commands.named_shell(destination)
         if destination.connection.plugin is not None:
-            shell_argv = [shell or DEFAULT_SHELL, "-c", exports + command]
-            done = await cast("CommandConnection", connection).execute(shell_argv, destination.become, stdin)
-            return self._raw_result(done.status, done.out, done.errors, destination)
-        if exports and family == "sh":  # other users can read a command line, and sudo logs it
-            stdin = f"{exports}\n{marker}\n".encode("utf-8", "surrogateescape") + stdin
-            exports = shells.run_input_until(marker)
-        line = f"echo; echo {marker}; {exports}{command}"
-        # become runs a POSIX shell, so `>&2` works; a login shell might not support it
-        if destination.become is not None and executable is None:
-            line = f"echo {_STDERR_PREFIX}{marker} >&2; {line}"
-            if live:
-                live.stderr.start_after(f"{_STDERR_PREFIX}{marker}")
-        argv = ["eval", line] if shell is None else [shell, "-c", line]
-        try:
-            started = await become.start_program(connection, destination.become, argv, marker=marker)
-        except become.NotStarted as error:
-            if executable is None or error.status not in _NO_SUCH_PROGRAM:
-                raise
-            return {"rc": error.status, "stdout": "", "stderr": f"{error.output}\n"}
-        process = started.process
-        try:
-            process.write(stdin)
-            process.write_eof()
-            output = asyncio.gather(
-                _read_all(process.read, started.rest, live.stdout if live else None),
-                _read_all(process.read_error, started.errors, live.stderr if live else None),
-                process.wait(),
+            argv = shells.with_arguments(shell or DEFAULT_SHELL, "-c", shells.exports(self._environment) + command)
+            done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
+            return self._raw_result(*done, destination)
+        raw = raw_commands.RawCommand(command, shell, self._environment, stdin, terminal and destination.start.use_tty)
+        started = await raw.start(connection, destination)
+        if isinstance(started, Completed):
+            return self._raw_result(*started, destination)
+        with live or nullcontext():
+            done = await self._access.calls.command(
+                self._request.owner, self._request.task.id, asyncio.ensure_future(started.finish(live))
             )
-            with live or nullcontext():
-                out, error, status = await self._access.calls.command(
-                    self._request.owner, self._request.task.id, output
-                )
-        finally:
-            process.close()
-        return self._raw_result(status, out, _after_marker(error, marker), destination)
+        return self._raw_result(*done, destination)
+
+    async def temporary_places(self) -> tuple[str, ...]:
+        """Return `remote_tmp` as it is written, and then the `system_tmpdirs`."""
+        start = (await self._prepare()).start
+        return start.remote_tmp, *start.system_tmpdirs
 
     def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> dict[str, Any]:
         result: dict[str, Any] = {
@@ -477,31 +471,42 @@ class TaskRemote:
             plugins=self._plugins,
         )
         self._open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
-        return context.destinations.read(reader), environment_of(request.templar, request.task)
+        destination = context.destinations.read(reader)
+        login, secrets = destination.connection, request.templar.environment.secrets
+        for text in (
+            login.password,
+            login.passphrase,
+            login.private_key,
+            destination.become and destination.become.password,
+        ):
+            if text and text not in secrets:
+                secrets.add(text)
+        return destination, environment_of(request.templar, request.task)
 
     def _internal_arguments(
         self, module: BuiltModule, destination: Destination, *, check_mode: bool | None
     ) -> dict[str, Any]:
         """Return the `_ansible_*` arguments that every module gets. Third-party modules expect all of them."""
-        request, settings = self._request, self._context.settings
+        request, settings, start = self._request, self._context.settings, destination.start
         return {
             "_ansible_check_mode": request.check_mode if check_mode is None else check_mode,
             "_ansible_diff": request.diff,
             # modules check this before they write to syslog
-            "_ansible_no_log": request.private or settings.no_target_syslog,
+            "_ansible_no_log": request.private or start.no_target_syslog,
             "_ansible_verbosity": self._context.options.verbosity,
             "_ansible_debug": False,
             "_ansible_module_name": module.name,
             "_ansible_version": settings.compatible_version,
-            "_ansible_syslog_facility": settings.syslog_facility,
-            "_ansible_target_log_info": settings.target_log_info,
+            "_ansible_syslog_facility": start.syslog_facility,
+            "_ansible_target_log_info": start.target_log_info,
             "_ansible_selinux_special_fs": list(settings.special_context_filesystems),
             "_ansible_string_conversion_action": "warn",
             "_ansible_keep_remote_files": False,
             "_ansible_socket": None,
             "_ansible_shell_executable": destination.connection.shell_executable,
             "_ansible_tmpdir": None,
-            "_ansible_remote_tmp": settings.remote_tmp,
+            "_ansible_remote_tmp": start.remote_tmp,
+            **({"_ansible_system_tmpdirs": start.system_tmpdirs} if start.system_tmpdirs != _USUAL_TMPDIRS else {}),
             **(
                 {"_ansible_rlimit_nofile": self._open_files}
                 if self._open_files and module.style in ("pyplay", "python")
@@ -550,39 +555,9 @@ def _open_files_limit(templar: Templar, default: int) -> int:
     return int(value)
 
 
-def named_shell(destination: Destination) -> str | None:
-    """Return the shell that runs `raw` command lines, or None to use the login shell of the SSH user."""
-    shell = destination.connection.shell_executable
-    logs_in = destination.connection.kind in LOGIN_KINDS and destination.become is None
-    return None if logs_in and shell == DEFAULT_SHELL else shell
-
-
 def _add_hint(result: dict[str, Any], destination: Destination) -> None:
     if destination.become is None:
         add_become_hint(result, lambda: connection_options.login_user(destination.connection))
-
-
-def _after_marker(errors: bytes, marker: str) -> bytes:
-    """Return the standard error output after the marker, or all of it if there is no marker."""
-    before, separator, after = errors.partition(f"{_STDERR_PREFIX}{marker}\n".encode())
-    return after if separator else before
-
-
-async def _read_all(
-    read: Callable[[int], Awaitable[bytes]], first: bytes, lines: live_output.LineStream | None
-) -> bytes:
-    """Read a stream to its end, feeding `lines`. Raises RunnerError if it exceeds the limit on module output."""
-    pieces, size = [first], len(first)
-    if lines:
-        lines.feed(first)
-    while data := await read(_CHUNK):
-        if lines:
-            lines.feed(data)
-        pieces.append(data)
-        size += len(data)
-        if size > session.MAX_OUTPUT:
-            raise RunnerError(f"the command wrote more than {session.MAX_OUTPUT} bytes")
-    return b"".join(pieces)
 
 
 def _for_json(value: Any) -> Any:

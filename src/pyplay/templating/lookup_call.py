@@ -57,6 +57,7 @@ def lookup_call(templar: Renderer, *, wantlist: bool = True) -> LookupCall:
         wantlist=wantlist,
         template=templar.environment.state.template,
         subdir=templar.subdir,
+        keep_secret=environment.secrets.add,
         **extra,
     )
 

@@ -331,6 +331,24 @@ class SecretTexts:
             return text
         if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
+        if spans := self._spans(text):
+            text = index.mask_spans(text, spans)
+        if self._has_pairs:
+            text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
+        return text
+
+    def parts_of(self, text: str) -> list[str]:
+        """Return the parts of `text` that `mask` would replace. A NUL separates texts that have been joined."""
+        merged: list[list[int]] = []
+        for start, end in self._spans(text) if self._texts else ():
+            if merged and start < merged[-1][1]:
+                merged[-1][1] = max(end, merged[-1][1])
+            else:
+                merged.append([start, end])
+        return list(dict.fromkeys(part for start, end in merged for part in text[start:end].split("\0")))
+
+    def _spans(self, text: str) -> list[tuple[int, int]]:
+        """Return the start and the end of each form of a secret in `text`, in order."""
         pattern = self._pattern  # a template in another thread may add a secret at any moment
         if pattern is None or (self._index and self._pending_forms):
             pattern = self._compile()
@@ -341,11 +359,7 @@ class SecretTexts:
             match = pattern.search(text, match.start() + 1)
         if self._index:
             spans += self._index.spans(text)
-        if spans:
-            text = index.mask_spans(text, sorted(spans))
-        if self._has_pairs:
-            text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
-        return text
+        return sorted(spans)
 
 
 def _spans_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:

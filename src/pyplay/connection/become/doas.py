@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.connection.base import missing_password, wrong_password
+from pyplay.connection.shells import with_arguments, words_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -22,10 +22,10 @@ class Doas:
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:  # noqa: ARG002  # doas has its own prompt
         """Return the doas command line."""
-        flags = shlex.split(options.flags) if options.flags else []
+        flags = words_of(options.flags or "")
         if options.password is None and "-n" not in flags:
             flags.append("-n")
-        return [*shlex.split(options.exe or "doas"), *flags, "-u", options.user, *argv]
+        return with_arguments(" ".join([options.exe or "doas", *flags]), "-u", options.user, *argv)
 
     def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # doas has its own prompt
         """Whether `output` ends in a prompt such as `doas (user@host) password:`, or in one from PAM."""

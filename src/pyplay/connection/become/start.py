@@ -14,6 +14,7 @@ import re
 import secrets
 import shlex
 from dataclasses import field
+from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.connection.base import missing_password, wrong_password
@@ -32,6 +33,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import BecomeOptions, Connection, Process
 
+END_PREFIX = "END-"  # `around` may print this, the marker and `:STATUS:` when the program has ended
 TAIL_BYTES = 4096
 MAX_STDERR_BYTES = 1 << 20
 MAX_SHOWN_CHARS = 300  # longer output is shortened in the middle for error messages
@@ -92,6 +94,7 @@ class StartedProgram:
     rest: bytes
     output: bytes = b""  # the tail of the output before the marker, from both streams
     errors: bytes = b""  # all of standard error, from before and after the marker
+    has_terminal: bool = False
 
 
 @dataclass(slots=True)
@@ -167,24 +170,28 @@ async def start_program(
     marker: str,
     first: bytes = b"",
     timeout: float = 15.0,  # noqa: ASYNC109  # limits the dialogue and raises its own error
+    pty: bool = False,
+    around: Sequence[str] = (),
 ) -> StartedProgram:
     """Start `argv`, as another user if `become` is set, and wait for the line that begins with `marker`.
 
     `first` is the data to write to the program's standard input. Without `become`, it is written at once. With
     `become`, it is written after the marker, because earlier input could be read as the password.
 
-    `timeout` limits the wait, in seconds.
+    `timeout` limits the wait, in seconds. With `pty`, the program gets a terminal even if the method needs none.
+    `around` is a command that runs as the login user, and gets all the rest as its arguments.
 
     Raises BecomeError if the method refused, NotStarted if the marker never came, and HostUnreachable.
     """
+    start = partial(_start_once, connection, around)
     if become is None:
-        return await _start_once(connection, None, None, argv, marker, first, timeout, pty=False)
+        return await start(None, None, argv, marker, first, timeout, pty=pty)
     method = await method_for(become, argv)
     seconds = become.timeout or timeout
     try:
-        return await _start_once(connection, method, become, argv, marker, first, seconds, pty=method.pty)
+        return await start(method, become, argv, marker, first, seconds, pty=pty or method.pty)
     except _NeedsTerminal:
-        return await _start_once(connection, method, become, argv, marker, first, seconds, pty=True)
+        return await start(method, become, argv, marker, first, seconds, pty=True)
 
 
 def _ends_in_custom_prompt(prompts: Sequence[str], output: bytes) -> bool:
@@ -199,6 +206,7 @@ class _NeedsTerminal(Exception):  # noqa: N818  # control flow, not an error
 
 async def _start_once(  # noqa: PLR0917  # takes the arguments of start_program
     connection: Connection,
+    around: Sequence[str],
     method: BecomeMethod | None,
     options: BecomeOptions | None,
     argv: Sequence[str],
@@ -210,7 +218,7 @@ async def _start_once(  # noqa: PLR0917  # takes the arguments of start_program
 ) -> StartedProgram:
     key = secrets.token_hex(8)
     full_argv = method.command(options, argv, key) if method and options else list(argv)
-    process = await connection.start(full_argv, pty=pty)
+    process = await connection.start([*around, *full_argv], pty=pty)
     transcript = _Transcript(marker.encode(), argv)
     try:
         if method is None:
@@ -225,7 +233,7 @@ async def _start_once(  # noqa: PLR0917  # takes the arguments of start_program
         raise
     if method is not None:
         process.write(first)
-    return StartedProgram(process, line, rest, bytes(transcript.output[-TAIL_BYTES:]), bytes(transcript.errors))
+    return StartedProgram(process, line, rest, bytes(transcript.output[-TAIL_BYTES:]), bytes(transcript.errors), pty)
 
 
 async def _read_until_marker(
@@ -351,6 +359,7 @@ def _output_for_message(transcript: _Transcript, options: BecomeOptions | None, 
     text = (transcript.output if buffer is None else buffer)[-TAIL_BYTES:].decode("utf-8", "replace")
     if options is not None and options.password:
         text = text.replace(options.password, MASK)
+    text = re.sub(rf"{END_PREFIX}{re.escape(transcript.marker.decode())}:\d+:", "", text)
     text = _elide_command(text.replace("\r", ""), transcript.argv)
     if 20 * len(_UNREADABLE.findall(text)) > len(text):  # more than one unreadable run per 20 characters
         return "binary data"

@@ -7,6 +7,7 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.connection.base import wrong_password
+from pyplay.connection.shells import with_arguments, words_of
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
@@ -27,7 +28,7 @@ FAILURE_MESSAGE = re.compile(
     rb"(?:^|\n)su: .*(?:\xc3\xa9chec|fallo|errore|\xe5\xa4\xb1\xe8\xb4\xa5)"
 )
 _CHOOSE_SHELL_OPTION = (
-    'case $(uname 2>/dev/null) in *BSD|DragonFly|Darwin|SunOS|AIX) exec {su} "$@";; *) exec {su} -s /bin/sh "$@";; esac'
+    'case $(uname 2>/dev/null) in *BSD|DragonFly|Darwin|SunOS|AIX) ;; *) set -- -s /bin/sh "$@";; esac; {su} "$@"'
 )
 
 
@@ -43,12 +44,11 @@ class Su:
         The command is quoted for a POSIX shell, so `-s /bin/sh` is added, unless the flags choose a shell or a login.
         It is left out on systems where `-s` means something else or nothing, which only the host can tell.
         """
-        flags = shlex.split(options.flags) if options.flags else []
-        su = [*shlex.split(options.exe or "su"), *flags]
+        su = f"{options.exe or 'su'} {options.flags or ''}".strip()
         arguments = [options.user, "-c", "exec " + shlex.join(argv)]
-        if {"-s", "--shell", "-", "-l", "--login"} & set(flags):
-            return [*su, *arguments]
-        return ["/bin/sh", "-c", _CHOOSE_SHELL_OPTION.format(su=shlex.join(su)), "sh", *arguments]
+        if {"-s", "--shell", "-", "-l", "--login"} & set(words_of(options.flags or "")):
+            return with_arguments(su, *arguments)
+        return ["/bin/sh", "-c", _CHOOSE_SHELL_OPTION.format(su=su if "=" in su else f"exec {su}"), "sh", *arguments]
 
     def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # su has its own prompt
         """Whether `output` ends in a translation of "Password" and a colon."""

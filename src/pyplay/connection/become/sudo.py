@@ -7,6 +7,7 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.connection.base import missing_password, wrong_password
+from pyplay.connection.shells import with_arguments, words_of
 from pyplay.connection.stream import line_around
 
 if TYPE_CHECKING:
@@ -43,16 +44,17 @@ class Sudo:
 
         As in Ansible, `become_flags` replaces the default flags. If there is a password, -n is removed and -S is added.
         """
-        flags = shlex.split(options.flags if options.flags is not None else DEFAULT_FLAGS)
+        flags = words_of(options.flags if options.flags is not None else DEFAULT_FLAGS)
         if options.password is not None:
             flags = [flag for flag in (_without_n(flag) for flag in flags) if flag]
             if not any(re.fullmatch(r"-[A-Za-z]*S[A-Za-z]*|--stdin", flag) for flag in flags):
                 flags.append("-S")
-            flags += ["-p", prompt(key)]
         elif "-n" not in flags and "--non-interactive" not in flags:
             flags.append("-n")
         program_argv = for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
-        sudo_argv = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *program_argv]
+        asking = () if options.password is None else ("-p", prompt(key))
+        line = " ".join([options.exe or "sudo", *flags])
+        sudo_argv = with_arguments(line, *asking, "-u", options.user, "--", *program_argv)
         return sudo_argv if options.chdir is None else ["/bin/sh", "-c", CHDIR_SCRIPT, "sh", options.chdir, *sudo_argv]
 
     def has_prompt(self, output: bytes, key: str) -> bool:

@@ -19,6 +19,7 @@ from pyplay.connection.containers.base import PRIVATE_FILE, EngineTarget
 from pyplay.connection.containers.registry import ENGINES
 from pyplay.connection.local import LocalConnection
 from pyplay.connection.relayed import RelayedProcess
+from pyplay.connection.shells import with_arguments
 from pyplay.connection.stream import MAX_STARTUP_OUTPUT
 from pyplay.diagnostics.errors import HostUnreachable
 
@@ -70,7 +71,9 @@ class EngineConnection:
             )
             raise self._unreachable(f"{problem}; install it, or add its directory to PATH")
         marker = f"PYPLAY-{secrets.token_hex(8)}"
-        shell = [self._options.shell_executable, "-c", MARKER_SCRIPT_FOR_PTY if pty else MARKER_SCRIPT, "sh", marker]
+        shell = with_arguments(
+            self._options.shell_executable, "-c", MARKER_SCRIPT_FOR_PTY if pty else MARKER_SCRIPT, "sh", marker
+        )
         process = await self._start([*prefix.argv, *shell, *argv], prefix, pty=pty)
         return await self._wait_for_marker(process, marker.encode())
 

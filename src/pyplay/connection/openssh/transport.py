@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.connection.login.config import SshConfigError
 from pyplay.connection.login.queues import DroppedBeforeBanner, LoginQueues, server_key
-from pyplay.connection.login.shells import command_line
 from pyplay.connection.login.target import plan_login
 from pyplay.connection.openssh.askpass import Askpass, PromptAnswerer, write_program
 from pyplay.connection.openssh.command import ssh_command
@@ -27,6 +26,7 @@ from pyplay.connection.openssh.failures import SHOWN_LINES, SSH_ERROR_STATUS, Lo
 from pyplay.connection.openssh.log import SshLog
 from pyplay.connection.openssh.process import OpensshProcess, spawn
 from pyplay.connection.peer import HostKey
+from pyplay.connection.shells import command_line
 from pyplay.connection.stream import MAX_STARTUP_OUTPUT
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.source.paths import is_socket

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, cast
 
 import asyncssh
 
-from pyplay.connection.login.shells import command_line
 from pyplay.connection.peer import HostKey
+from pyplay.connection.shells import command_line
 from pyplay.connection.ssh.acks import acknowledge_as_usual
 from pyplay.connection.ssh.distance import is_far
 from pyplay.connection.ssh.failures import text_of
@@ -120,6 +120,8 @@ class SshConnection:
         except asyncssh.ChannelOpenError as error:
             if connection.is_closed():
                 raise self._lost(error) from error
+            if pty and error.code == asyncssh.OPEN_REQUEST_PTY_FAILED:  # PermitTTY no; most commands need none
+                return await self._session(connection, command, pty=False)
             return None
         except (OSError, asyncssh.Error) as error:
             raise self._lost(error) from error

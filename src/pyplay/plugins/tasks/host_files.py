@@ -13,6 +13,7 @@ import tempfile
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, Remote
+from pyplay.connection.shells import for_each_place
 from pyplay.source.prefixes import BUILTIN_PREFIX
 from pyplay.startup.dataclass import replace
 
@@ -22,9 +23,7 @@ if TYPE_CHECKING:
     from pyplay.actions.files import Content
     from pyplay.tasks.context import RemoteRequest, TaskContext
 
-_MAKE_DIRECTORY_SCRIPT = (
-    'for d in "$TMPDIR" /tmp /var/tmp ~; do test -d "$d" && mkdir -m 700 "$d/$0" && echo "$d" && exit; done; exit 1'
-)
+_MAKE_DIRECTORY = '; do test -d "$t" && cd "$t" && mkdir -m 700 "$0" && pwd && exit; done; exit 1'
 
 
 class HostFiles:
@@ -59,7 +58,8 @@ class HostFiles:
     async def make_directory(self) -> str:
         """Create a temporary directory on the host, and return its path with a trailing slash."""
         name = f"pyplay-tmp-{secrets.token_hex(12)}"
-        parent = str((await self._run(["/bin/sh", "-c", _MAKE_DIRECTORY_SCRIPT, name])).get("stdout"))
+        script = for_each_place(await self.remote(become=True).temporary_places()) + _MAKE_DIRECTORY
+        parent = str((await self._run(["/bin/sh", "-c", script, name])).get("stdout"))
         self.directories.append(posixpath.normpath(posixpath.join("/", parent, name)) + "/")
         return self.directories[-1]
 

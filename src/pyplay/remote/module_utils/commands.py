@@ -72,7 +72,9 @@ def _execute(module: object, result: dict, command: object, executable: object) 
     on_output = __import__(LIVE_OUTPUT, None, None, ["Sender"]).Sender() if is_live else None
     start, start_monotonic = time.time(), time.monotonic()
     try:
-        rc, out, err = process.run(command, stdin=stdin, executable=executable, plain=False, on_output=on_output)
+        rc, out, err = process.run(
+            command, stdin=stdin, executable=executable, plain=False, on_output=on_output, terminal=True
+        )
     except OSError as error:
         name = command[0] if isinstance(command, list) else executable or "/bin/sh"
         result["cmd"] = command if isinstance(command, list) else [name, "-c", command]

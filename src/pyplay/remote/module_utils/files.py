@@ -16,7 +16,7 @@ import stat
 import sys
 import time
 
-from pyplay.remote.module_utils import phrases
+from pyplay.remote.module_utils import phrases, scratch
 from pyplay.remote.module_utils.modes import ModeError, current_umask, format_mode, parse_mode
 from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
 
@@ -826,7 +826,7 @@ class Replacement:
         self.temporary = ""
         self.fd = -1
         self.directory_fd = -1  # the directory of the temporary file
-        self.in_target_directory = True  # false if the temporary file had to go to TMPDIR
+        self.in_target_directory = True  # false if the temporary file had to go to `remote_tmp`
         directory, self.base = os.path.split(self.target)
         prefix = temporary_prefix(temporary_base or self.base)
         try:
@@ -835,7 +835,7 @@ class Replacement:
             if not (self.wanted.unsafe and error.errno in _CANNOT_RENAME):
                 fail(path, "cannot write to the directory %s: %s" % (directory, error.strerror or error))
             self.in_target_directory = False
-            self._open(os.environ.get("TMPDIR") or "/tmp", prefix)  # `commit` will copy the content from there
+            self._open(scratch.directory(), prefix)  # `commit` will copy the content from there
 
     def _open(self, directory: str, prefix: str) -> None:
         self._close_directory()

@@ -21,7 +21,7 @@ import _signal  # `signal` wraps `_signal` in enums. Using them would make a for
 import os
 import sys
 
-from pyplay.remote.module_utils import json_text, no_log, open_files, options, phrases, rules
+from pyplay.remote.module_utils import host_log, json_text, no_log, open_files, options, phrases, rules, scratch
 
 LACKS = "_lacks"
 """The result key that says what is missing on the host, if that made a module fail in check mode.
@@ -218,6 +218,9 @@ def _secrets_in_invalid_args(spec: dict, args: dict) -> list:
 
 
 _UNMASKED_KEYS = ("changed", "failed", "skipped", "rc")
+# If one of these options is a URL with a login, that is masked in these keys of the result.
+_URL_OPTIONS = ("url", "src", "key", "deb", "checksum")
+_URL_KEYS = ("url", "src", "msg")
 
 
 def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
@@ -243,6 +246,12 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
         result = no_log.hide(result, secrets, keys=True)
         result.update(unmasked)
         shown = no_log.hide(shown, secrets, keys=True)
+    for name in _URL_OPTIONS:
+        if isinstance(shown.get(name), str) and shown[name].startswith(("http", "ftp")) and "@" in shown[name]:
+            result.update(
+                {key: no_log.mask_logins(result[key]) for key in _URL_KEYS if isinstance(result.get(key), str)}
+            )
+            shown[name] = no_log.mask_logins(shown[name])
     result["invocation"] = {"module_args": shown}
     if warnings:
         result["warnings"] = list(result.get("warnings", ())) + no_log.hide(warnings, secrets)
@@ -256,6 +265,32 @@ def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
     module = call_catching(Module, name, spec, raw_args)
     if isinstance(module, dict):
         return finish(module, None, spec, raw_args)
+    _log_call(module)
+    scratch.begin(raw_args)
+    try:
+        return _run(run, module)
+    finally:
+        scratch.end()
+
+
+def _log_call(module: Module) -> None:
+    """Write the arguments that the task has given to the host's log, unless that is turned off."""
+    raw_args = module.raw_args
+    if raw_args.get("_ansible_no_log"):
+        return
+    given = {
+        name: value for name, value in raw_args.items() if name[:1] != "_" or name in ("_raw_params", "_uses_shell")
+    }
+    text = host_log.describe_call(
+        _mask_args(module.spec, given), [*module.secrets, *raw_args.get("_ansible_secrets", ())]
+    )
+    host_log.write(
+        module.name, text, raw_args.get("_ansible_syslog_facility"), raw_args.get("_ansible_target_log_info")
+    )
+
+
+def _run(run: object, module: Module) -> dict:
+    spec, raw_args = module.spec, module.raw_args
     if module.terms is None:
         return finish(call_catching(run, module), module, spec, raw_args)
     examiner = _EXAMINERS + ("recorded" if module.terms.get("recorded") else "examination")

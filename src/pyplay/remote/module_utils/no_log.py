@@ -10,7 +10,7 @@ MASK = "********"
 _MAX_AUTHORITY = 8192  # characters; some tokens have thousands
 
 
-def texts_in(value: object) -> list:
+def texts_in(value: object) -> "list[str]":
     """Return all the strings and numbers nested in `value`, as strings. Booleans, dates and "" are left out."""
     if isinstance(value, (str, bytes)):
         return [_text(value)] if value else []
@@ -23,11 +23,11 @@ def texts_in(value: object) -> list:
     return [str(value)]
 
 
-def logins_in(text: str) -> list:
+def logins_in(text: str) -> "list[str]":
     """Return the `user:password` or `user` of each URL in `text` that has one. The work is linear."""
     logins = []
     for rest in text.split("://")[1:] if "@" in text else ():
-        authority = ("/" + rest[:_MAX_AUTHORITY].partition("/")[0]).split()[0][1:]
+        authority = ("/" + rest[:_MAX_AUTHORITY].partition("/")[0].partition("\0")[0]).split()[0][1:]
         logins.append(authority.rpartition("@")[0])
     return [login for login in logins if login]
 

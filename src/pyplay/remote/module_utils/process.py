@@ -58,6 +58,7 @@ def run(
     max_output: object = None,
     prepare: object = None,
     on_output: object = None,
+    terminal: bool = False,
 ) -> tuple:
     r"""Run a program and return (exit status, stdout, stderr). A program killed by signal N has the status -N.
 
@@ -80,13 +81,14 @@ def run(
         max_output: Raise OSError if the program writes more than this many bytes.
         prepare: A function that is called with `cwd` in the new process, just before the program starts.
         on_output: A function that is called with 1 (stdout) or 2 (stderr) and the bytes, as the program writes them.
+        terminal: Without `stdin`, let the program read the call's terminal, if there is one.
 
     Raises OSError if the program cannot be started.
     """
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})
     command = [executable or "/bin/sh", "-c", argv] if isinstance(argv, str) else list(argv)
-    has_input = stdin is not None
+    has_input = None if stdin is None and terminal and os.isatty(0) else stdin is not None
     if cwd is None and umask is None and started is None and prepare is None and not pass_fds:
         child = spawn.start(command, command[0], env, has_input)
     else:

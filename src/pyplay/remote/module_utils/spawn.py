@@ -90,8 +90,11 @@ class PopenProcess:
         self.popen.stderr.close()
 
 
-def start(argv: list, executable: str, env: dict, has_input: bool) -> object:
-    """Start `executable` with the arguments `argv`. If `has_input` is true, its stdin is a pipe. Raises OSError."""
+def start(argv: list, executable: str, env: dict, has_input: object) -> object:
+    """Start `executable` with the arguments `argv`. Raises OSError.
+
+    Its stdin is a pipe if `has_input` is true, /dev/null if that is False, and our own if it is None.
+    """
     if not _can_use_posix_spawn():
         return start_with_subprocess(argv, has_input, executable=executable, env=env)
     path = _resolve(executable, env)
@@ -99,7 +102,7 @@ def start(argv: list, executable: str, env: dict, has_input: bool) -> object:
     actions = [(os.POSIX_SPAWN_DUP2, pipes[0][1], 1), (os.POSIX_SPAWN_DUP2, pipes[1][1], 2)]
     if has_input:
         actions.insert(0, (os.POSIX_SPAWN_DUP2, pipes[2][0], 0))
-    else:
+    elif has_input is not None:
         actions.insert(0, (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0))
     actions += [(os.POSIX_SPAWN_CLOSE, fd) for fd in _inheritable_descriptors()]
     parent_ends, child_ends = [pipes[0][0], pipes[1][0]], [pipes[0][1], pipes[1][1]]
@@ -120,11 +123,11 @@ def start(argv: list, executable: str, env: dict, has_input: bool) -> object:
     return SpawnedProcess(pid, parent_ends[2] if has_input else None, parent_ends[0], parent_ends[1])
 
 
-def start_with_subprocess(argv: list, has_input: bool, **options: object) -> PopenProcess:
+def start_with_subprocess(argv: list, has_input: object, **options: object) -> PopenProcess:
     """Start a program with `subprocess.Popen`, which receives `options`. Raises OSError."""
     import subprocess  # noqa: PLC0415  # slow to import
 
-    stdin = subprocess.PIPE if has_input else subprocess.DEVNULL
+    stdin = subprocess.PIPE if has_input else None if has_input is None else subprocess.DEVNULL
     return PopenProcess(subprocess.Popen(argv, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options))
 
 

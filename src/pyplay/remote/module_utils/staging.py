@@ -11,9 +11,8 @@ import errno
 import fcntl
 import os
 import stat
-import tempfile
 
-from pyplay.remote.module_utils import directories, files, trees
+from pyplay.remote.module_utils import directories, files, scratch, trees
 
 PREFIX = ".pyplay-unpacked-"
 _OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
@@ -78,11 +77,11 @@ class Stage:
         except OSError as error:
             if error.errno not in _NOT_WRITABLE:
                 raise
-            self.fallback_directory = os.open(tempfile.gettempdir(), os.O_RDONLY | os.O_DIRECTORY)
+            self.fallback_directory = os.open(scratch.directory(), os.O_RDONLY | os.O_DIRECTORY)
             self.name = self._make(self.fallback_directory)
         os.mkdir("d", 0o700, dir_fd=self.private_fd)
         self.fd = os.open("d", _OPEN_DIRECTORY, dir_fd=self.private_fd)
-        parent_path = tree.path if self.fallback_directory is None else tempfile.gettempdir()
+        parent_path = tree.path if self.fallback_directory is None else scratch.directory()
         self.path = files.descriptor_path(self.fd, os.path.join(parent_path, self.name, "d"))
         self.directories["."] = None
 

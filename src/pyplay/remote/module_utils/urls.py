@@ -12,7 +12,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from pyplay.remote.module_utils import phrases
+from pyplay.remote.module_utils import phrases, scratch
 
 MAX_BODY_BYTES = 1 << 27
 """The most bytes of a response to hold in memory. A module may run on the controller and ask an untrusted host."""
@@ -329,7 +329,7 @@ class Download:
     def __init__(self, url: str, suffix: str = "", directory: object = None, request: object = None) -> None:
         """Fetch `url` at once, with the options of `request` if given."""
         self.response = open_url(request or Request(url))
-        handle, self.path = tempfile.mkstemp(suffix, ".pyplay-", directory)
+        handle, self.path = tempfile.mkstemp(suffix, ".pyplay-", directory or scratch.directory())
         try:
             with os.fdopen(handle, "wb") as stream:
                 source = body(self.response, True if request is None else request.decompress)

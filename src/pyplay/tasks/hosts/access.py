@@ -123,5 +123,6 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
         address=options.address,
         candidates=destination.candidates,
         share=share,
+        shell=options.shell_executable,
         limits=replace(LIMITS, patience=getattr(connection, "patience", LIMITS.patience)),  # only SSH has a setting
     )

@@ -25,7 +25,7 @@ from pyplay.connection.base import DEFAULT_SHELL, ConnectionOptions
 from pyplay.connection.become.start import method_of
 from pyplay.connection.kinds import BECOME_METHODS, KINDS, PARAMIKO_NAMES
 from pyplay.connection.login.names import check_login
-from pyplay.connection.login.shells import shell_family
+from pyplay.connection.shells import shell_family
 from pyplay.contract.values import number, truth
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.shipping.interpreter import CANDIDATES, is_candidate
@@ -45,6 +45,7 @@ from pyplay.tasks.hosts.option_sources import (
     text,
     texts,
 )
+from pyplay.tasks.hosts.start_options import StartOptions, read_start_options
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -89,6 +90,7 @@ class Destination:
     interpreter: str | None = None
     candidates: tuple[str, ...] = CANDIDATES
     silent: bool = field(default=False, compare=False)
+    start: StartOptions = field(default_factory=StartOptions, compare=False)
 
 
 class OptionReader:
@@ -141,6 +143,7 @@ class OptionReader:
             interpreter=self.interpreter(connection.kind),
             candidates=self.candidates(),
             silent=self._configured_interpreter().endswith("_silent"),
+            start=read_start_options(self.sources, connection.kind),
         )
 
     def _is_login_user(self, connection: ConnectionOptions, become: BecomeOptions) -> bool:

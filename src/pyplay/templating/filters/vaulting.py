@@ -6,6 +6,7 @@ from typing import Any
 
 from jinja2 import Undefined, pass_environment
 
+from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.source import inputs
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, decrypt, encrypt, is_vault_text
 from pyplay.templating.filters.errors import FilterError
@@ -16,15 +17,26 @@ from pyplay.templating.sealed import Sealed
 _LABEL = "filter_default"
 
 
-def vault(value: Any, secret: Any, salt: Any = None, vault_id: str = _LABEL, wrap_object: Any = False) -> Any:  # noqa: FBT002
+@pass_environment
+def vault(  # noqa: PLR0917  # Ansible's parameters
+    environment: Any,
+    value: Any,
+    secret: Any,
+    salt: Any = None,
+    vault_id: str = _LABEL,
+    wrap_object: Any = False,  # noqa: FBT002
+) -> Any:
     """Return a text encrypted with the password `secret`, as Ansible Vault text.
 
     A `salt` makes the result the same every time. `vault_id` is the label in the header. If `wrap_object` is true, the
     result is a vaulted value instead of text, which to_yaml can write as `!vault`.
+
+    The text and the password are masked in all output from then on.
     """
     if not isinstance(value, (str, bytes)):
         raise FilterError(f"needs a string, not {type_name(value)}", help="value | to_json | vault(…)")
     password = _password(secret)
+    _keep_secret(environment, value, secret)
     label = str(vault_id)
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     text = encrypt(
@@ -54,17 +66,23 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
     if isinstance(value, Secret) or not is_vault_text(value):
         return str(value)
     try:
+        _keep_secret(environment, _password(secret))
         data = decrypt(value, _password(secret))
     except ValueError as error:
         raise FilterError(f"{error}") from error
     if data is None:
         raise FilterError("the password is wrong")
     text = data.decode("utf-8", "surrogateescape")
+    _keep_secret(environment, text)
+    return text
+
+
+def _keep_secret(environment: Any, *values: str | bytes) -> None:
     # our `TemplateEnvironment`; missing if a plugin made its own Jinja environment
     owner = getattr(environment, "owner", None)
     if owner is not None:
-        owner.secrets.add(text)
-    return text
+        for text in texts_in(values):
+            owner.secrets.add(text)
 
 
 def _password(secret: Any) -> bytes:

@@ -83,6 +83,10 @@ def _discard_warning(_: Diagnostic) -> None:
     """Discard a warning."""
 
 
+def _discard_secret(_: str) -> None:
+    """Do nothing: without a run, there is no output to mask."""
+
+
 class SettingsLike(Protocol):
     """Settings, read by attribute."""
 
@@ -101,6 +105,7 @@ class LookupCall:
         subdir: The subdirectory that `first_found` searches. It depends on the task's module: `templates` for
             `template`, for example.
         template: The text of the template that calls the lookup.
+        keep_secret: Masks a text in all output from then on.
     """
 
     templar: TemplarLike
@@ -112,6 +117,7 @@ class LookupCall:
     wantlist: bool = False
     subdir: str = "files"
     template: str = ""
+    keep_secret: Callable[[str], None] = _discard_secret
 
     def is_user_written(self, term: object) -> bool:
         """Whether the user wrote `term`, either as the value of a variable or as a string literal in the template."""

@@ -80,7 +80,7 @@ def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     If `encrypt` names a scheme (sha512_crypt, bcrypt, …), the password's hash is returned, and the salt is stored in
     the file. `ident` selects bcrypt's variant.
 
-    Options may follow the path in the term. Only the file's owner can read the file.
+    Options may follow the path in the term. Only the file's owner can read the file. The password is masked in output.
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "password", call)
     base = _apply_options(PasswordSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
@@ -94,20 +94,21 @@ def _lookup_term(term: str, base: PasswordSpec, call: LookupCall) -> str:
         raise LookupFailed("lookup 'password': a term names no file")
     path = os.path.join(call.templar.basedir or os.curdir, os.path.expanduser(name))
     try:
-        return _get_password(path, spec)
+        return _get_password(path, spec, call)
     except OSError as error:
         raise LookupFailed(f"lookup 'password': {path}: {(error.strerror or str(error)).lower()}") from error
     except FilterError as error:
         raise LookupFailed(f"lookup 'password': {error}", help=error.help) from error
 
 
-def _get_password(path: str, spec: PasswordSpec) -> str:
+def _get_password(path: str, spec: PasswordSpec, call: LookupCall) -> str:
     if path == _NULL_PATH:
         stored = _add_hash_parameters(StoredPassword(make_password(spec)), spec)
     else:
         os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
         with _open_locked(path) as fd:
             stored = _load_or_create(fd, spec)
+    call.keep_secret(stored.password)
     return _hash_password(stored, spec) if spec.encrypt else stored.password
 
 

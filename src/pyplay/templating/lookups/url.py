@@ -7,6 +7,7 @@ from dataclasses import fields
 from typing import TYPE_CHECKING, Any
 
 from pyplay.config.ini import read_ini
+from pyplay.remote.module_utils.no_log import logins_in
 from pyplay.templating.context import option_variable
 from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
@@ -38,8 +39,11 @@ def url(terms: Any, call: LookupCall, /, *, split_lines: Any = True, **options: 
     from pyplay.templating.lookups.http import fetch  # noqa: PLC0415  # heavy, and few playbooks need it
 
     request = _request(options, call)
+    call.keep_secret(str(request.password or ""))
     texts: list[str] = []
     for term in as_terms(terms):
+        for login in logins_in(str(term)):
+            call.keep_secret(login if ":" in login else "")
         body = fetch(text(term, "url", "a URL"), request)
         contents = body.decode("utf-8", "surrogateescape")
         texts.extend(contents.splitlines()) if boolean(split_lines, "url", "split_lines") else texts.append(contents)

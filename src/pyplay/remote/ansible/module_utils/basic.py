@@ -1,5 +1,6 @@
 """`AnsibleModule`, the class through which modules written for Ansible get their arguments and return a result."""
 
+import atexit
 import json
 import locale
 import os
@@ -18,7 +19,7 @@ import traceback
 import types
 from itertools import chain, repeat
 
-from pyplay.remote.module_utils import process
+from pyplay.remote.module_utils import host_log, process, scratch
 from pyplay.remote.module_utils.module import LACKS, read_arguments
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.open_files import limit_open_files
@@ -108,6 +109,7 @@ _REEXPORTED = (
     string_types,
     subprocess,
     syslog,
+    tempfile,
     text_type,
     time,
     to_bytes,
@@ -143,10 +145,14 @@ def _find_hash_algorithms():
 
 _find_hash_algorithms()
 _cached_arguments = []
+_ANSIBLE_ARGS = None  # tests and network collections put the JSON of other arguments here
+_ANSIBLE_PROFILE = None
 
 
 def load_arguments():
     """Return the module's arguments, from the file named on the command line or from stdin. They are read only once."""
+    if _ANSIBLE_ARGS is not None:
+        return json.loads(to_text(_ANSIBLE_ARGS))["ANSIBLE_MODULE_ARGS"]
     if not _cached_arguments:
         try:
             _cached_arguments.append(read_arguments(sys.argv[1:2]))
@@ -158,7 +164,14 @@ def load_arguments():
     return _cached_arguments[0]
 
 
-_load_params = load_arguments
+def _load_params():
+    """Return a copy of the module's arguments."""
+    return dict(load_arguments())
+
+
+def _task_argument(name):
+    """Return an internal argument of the task, even if a subclass has replaced the module's arguments."""
+    return _cached_arguments[0].get("_ansible_" + name) if _cached_arguments else None
 
 
 _NO_LIBRARY = re.compile(r"Failed to import the required Python library \(([^)]+)\)")
@@ -223,45 +236,68 @@ class AnsibleModule(FileAttributes):
         self.run_command_environ_update = {}
         self.aliases = {}
         self.no_log_values = set()
-        self._clean = {}  # the keys are temporary directories to remove at exit
         self._diff = self._debug = False
         if add_file_common_args:
             for name, option in FILE_COMMON_ARGUMENTS.items():
                 self.argument_spec.setdefault(name, dict(option))
-        os.environ.setdefault("LANG", "C")
-        try:
-            os.getcwd()
-        except OSError:  # the working directory has been removed
-            os.chdir(os.path.expanduser("~") if os.path.isdir(os.path.expanduser("~")) else "/")
-        self._load()
+        # Subclasses override these steps, so they have Ansible's names and order.
+        self._check_locale()
+        self._load_params()
+        self._set_internal_properties()
         signal.signal(signal.SIGTERM, _exit_on_signal)
         signal.signal(signal.SIGHUP, _exit_on_signal)
-        self._check()
+        given = set(self.params)
+        self.__validate()
         if self.check_mode and not self.supports_check_mode:
             message = "the module %s does not support check mode" % self._name
             self.exit_json(skipped=True, msg=message)
-        self._set_no_log_warnings()
+        self.__warn_about_options(given)
         if not self.no_log:
             self._log_invocation()
+        self._set_cwd()
 
-    # -- arguments ----------------------------------------------------------------------------------------------
+    # -- starting -----------------------------------------------------------------------------------------------
 
-    def _load(self):
-        """Load the arguments. Those named `_ansible_*` become attributes, and all others go into `params`."""
-        arguments = load_arguments()
+    def _check_locale(self):
+        """Give the programs that the module starts the C locale, if the host lacks the one that is set."""
+        os.environ.setdefault("LANG", "C")
+        try:
+            locale.setlocale(locale.LC_ALL, "")
+        except locale.Error:
+            os.environ.update(LANG="C", LC_ALL="C", LC_MESSAGES="C")
+
+    def _set_cwd(self):
+        """Leave a working directory that is gone or cannot be read, and return the working directory."""
+        try:
+            if os.access(os.getcwd(), os.R_OK):
+                return os.getcwd()
+        except OSError:
+            pass  # it has been removed
+        os.chdir(self.tmpdir)
+        return self.tmpdir
+
+    def _load_params(self):
+        """Set `params` to the module's arguments, including the internal ones."""
+        self.params = _load_params()
+
+    def _set_internal_properties(self, argument_spec=None, module_parameters=None):  # Ansible's signature
+        """Move the arguments named `_ansible_*` from `params` to attributes."""
+        parameters = self.params if module_parameters is None else module_parameters
+        arguments = {name: parameters.pop(name) for name in list(parameters) if str(name).startswith("_ansible_")}
         limit_open_files(arguments)
-        self.params = {name: value for name, value in arguments.items() if not name.startswith("_ansible_")}
         for name, (attribute, default) in PASS_VARS.items():
             value = arguments.get("_ansible_" + name)
             if value is None:
-                if not hasattr(self, attribute) or name not in ("module_name", "no_log"):
+                if not hasattr(self, attribute):
                     setattr(self, attribute, default)
             else:
                 setattr(self, attribute, boolean(value) if name in PASS_BOOLS else value)
         if self.ansible_version == "0.0":
             self.ansible_version = _VERSION
 
-    def _check(self):
+    # -- arguments ----------------------------------------------------------------------------------------------
+
+    def __validate(self):
         """Validate and convert `params` in place.
 
         Fails the module if they are invalid, unless `bypass_checks` is set.
@@ -287,29 +323,26 @@ class AnsibleModule(FileAttributes):
             if errors:
                 self.fail_json(msg="; ".join(error.msg for error in errors))
 
-    def _set_no_log_warnings(self):
+    def __warn_about_options(self, given):
         """Warn about options that look like secrets but do not set `no_log`, and about deprecated options in use."""
         for name, option in self.argument_spec.items():
             kind = option.get("type", "str")
             secret = PASSWORD_MATCH.search(name) and not NO_SECRETS.search(name)
             if secret and option.get("no_log") is None and kind != "bool" and not option.get("choices"):
                 self.warn("the module does not declare whether its option %r is secret (no_log)" % name)
-            if option.get("removed_in_version") and self._was_given(name):
+            if option.get("removed_in_version") and name in given:
                 version = option["removed_in_version"]
                 self.deprecate(
                     "the option %r is deprecated" % name,
                     version=version,
                     collection_name=option.get("removed_from_collection"),
                 )
-            elif option.get("removed_at_date") and self._was_given(name):
+            elif option.get("removed_at_date") and name in given:
                 self.deprecate(
                     "the option %r is deprecated" % name,
                     date=option["removed_at_date"],
                     collection_name=option.get("removed_from_collection"),
                 )
-
-    def _was_given(self, name):
-        return name in load_arguments()
 
     def fail_on_missing_params(self, required_params=None):
         """Fail if any option in `required_params` has no value."""
@@ -333,11 +366,12 @@ class AnsibleModule(FileAttributes):
     def tmpdir(self):
         """A private temporary directory, which is created on first access and removed when the module exits."""
         if self._tmpdir is None or not os.path.isdir(self._tmpdir):
-            base = os.path.expanduser(os.path.expandvars(self._remote_tmp)) if self._remote_tmp else None
-            if base is not None and not os.path.isdir(base):
-                base = None
-            self._tmpdir = tempfile.mkdtemp(prefix="ansible-moduletmp-%s-" % time.time(), dir=base)
-            self._clean[self._tmpdir] = True
+            arguments = {
+                "_ansible_remote_tmp": self._remote_tmp,
+                "_ansible_system_tmpdirs": _task_argument("system_tmpdirs"),
+            }
+            self._tmpdir = scratch.make_directory(scratch.places_in(arguments), "ansible-moduletmp-", executable=True)
+            atexit.register(_remove_own_directory, self._tmpdir, os.getpid())
         return self._tmpdir
 
     def get_bin_path(self, arg, required=False, opt_dirs=None):
@@ -404,22 +438,20 @@ class AnsibleModule(FileAttributes):
 
     def log(self, msg, log_args=None):
         """Write to the host's syslog, with secrets masked. Does nothing if the task has `no_log`."""
-        if self.no_log:
+        if self.no_log or _task_argument("no_log"):
             return
-        hidden = self.no_log_values.union(registered_secrets())
+        hidden = self.__secrets()
         text = remove_values(to_text(msg, errors="surrogate_or_replace"), hidden)
         if log_args:
-            printable = ("%s=%s" % (name, remove_values(str(value), hidden)) for name, value in log_args.items())
+            printable = ("%s=%s" % (name, remove_values(value, hidden)) for name, value in log_args.items())
             text = "%s (%s)" % (text, " ".join(printable))
-        if self._target_log_info:
-            text = "%s %s" % (self._target_log_info, text)
-        facility = getattr(syslog, "LOG_%s" % str(self._syslog_facility).replace("LOG_", "").upper(), syslog.LOG_USER)
-        name = "ansible-%s" % re.sub(r"[^\w.-]", "_", str(self._name))
-        try:
-            syslog.openlog(name, 0, facility)
-            syslog.syslog(syslog.LOG_INFO, text.replace("\0", "").encode("utf-8", "replace").decode("utf-8"))
-        except (OSError, TypeError, ValueError) as error:
-            self.warn("cannot write to the host's log: %s" % error)
+        self._log_to_syslog(text)
+
+    def _log_to_syslog(self, msg):
+        host_log.write(re.sub(r"[^\w.-]", "_", str(self._name)), msg, self._syslog_facility, self._target_log_info)
+
+    def __secrets(self):
+        return self.no_log_values.union(registered_secrets(), _task_argument("secrets") or ())
 
     def _log_invocation(self):
         """Log the module's invocation and arguments on the host."""
@@ -431,11 +463,10 @@ class AnsibleModule(FileAttributes):
                 secret = (
                     bool(PASSWORD_MATCH.search(name)) and option.get("type") != "bool" and not option.get("choices")
                 )
-            printable[name] = (
-                "NOT_LOGGING_PASSWORD" if secret else heuristic_log_sanitize(str(value), self.no_log_values)
-            )
-        arguments = " ".join("%s=%s" % pair for pair in printable.items())
-        self.log("Invoked with %s" % arguments if arguments else "Invoked")
+            printable[name] = "NOT_LOGGING_PASSWORD" if secret else value
+        secrets = self.__secrets()
+        # Validation may have split a secret into the items of a list.
+        self.log(host_log.describe_call(printable, secrets.union(*(secret.split(",") for secret in secrets))))
 
     # -- exiting ------------------------------------------------------------------------------------------------
 
@@ -477,11 +508,11 @@ class AnsibleModule(FileAttributes):
         """Add file attributes, warnings and deprecations to `result`, mask its secrets, and print it as JSON."""
         self.add_path_info(result)
         result.setdefault("changed", False)
-        result.setdefault("invocation", {"module_args": self._public_params()})
+        result.setdefault("invocation", {"module_args": self.__public_params()})
         for warning in _as_list(result.pop("warnings", ())):
             self.warn(warning if isinstance(warning, str) else to_text(warning))
         for entry in _as_list(result.pop("deprecations", ())):
-            self._add_deprecation(entry)
+            self.__add_deprecation(entry)
         if get_warning_messages():
             result["warnings"] = list(get_warning_messages())
         if get_deprecation_messages():
@@ -489,12 +520,18 @@ class AnsibleModule(FileAttributes):
         flags = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
         result = remove_values(result, self.no_log_values)
         result.update(flags)
-        if registered_secrets():
-            result["_secrets"] = registered_secrets()
-        sys.stdout.write("\n%s\n" % jsonify(result))
+        # Only pyplay's tasks pass `_ansible_secrets`. They mask these values from then on, and drop the key.
+        secrets = registered_secrets() + (sorted(self.no_log_values) if _task_argument("secrets") is not None else [])
+        if secrets:
+            result["_secrets"] = secrets
+        self._record_module_result(result)
+
+    def _record_module_result(self, o):  # Ansible's signature
+        """Print the result."""
+        sys.stdout.write("\n%s\n" % jsonify(o))
         sys.stdout.flush()
 
-    def _add_deprecation(self, entry):
+    def __add_deprecation(self, entry):
         if isinstance(entry, Mapping):
             details = {name: entry.get(name) for name in ("version", "date", "collection_name")}
             self.deprecate(entry["msg"], **details)
@@ -503,7 +540,7 @@ class AnsibleModule(FileAttributes):
         else:
             self.deprecate(to_text(entry))
 
-    def _public_params(self):
+    def __public_params(self):
         return {name: value for name, value in self.params.items() if not name.startswith("_ansible_")}
 
     def add_cleanup_file(self, path):
@@ -515,8 +552,6 @@ class AnsibleModule(FileAttributes):
         """Remove the files registered for cleanup."""
         for path in self.cleanup_files:
             self.cleanup(path)
-        for path in self._clean:
-            shutil.rmtree(path, ignore_errors=True)
 
     def cleanup(self, tmpfile):
         """Remove a file. If that fails, print a message to stderr."""
@@ -564,7 +599,7 @@ class AnsibleModule(FileAttributes):
         printable = self._clean_args(args if use_unsafe_shell else argv)
         if not argv:
             self.fail_json(rc=257, stdout="", stderr="", cmd=printable, msg="Error executing command: it is empty")
-        environment = self._environment(environ_update, path_prefix)
+        environment = self.__environment(environ_update, path_prefix)
         if cwd is not None:
             cwd = os.path.abspath(os.path.expanduser(to_native(cwd)))
             if not os.path.isdir(cwd):
@@ -600,7 +635,7 @@ class AnsibleModule(FileAttributes):
             self.fail_json(cmd=printable, rc=rc, stdout=out, stderr=err, msg=message)
         return rc, out, err
 
-    def _environment(self, update, path_prefix):
+    def __environment(self, update, path_prefix):
         environment = dict(self.run_command_environ_update)
         environment.update(update or {})
         if path_prefix:
@@ -634,6 +669,11 @@ class AnsibleModule(FileAttributes):
 
 def _exit_on_signal(number, frame):  # the signature of a signal handler
     raise SystemExit(128 + number)
+
+
+def _remove_own_directory(path, owner):
+    if os.getpid() == owner:  # and not a process that the module has forked
+        shutil.rmtree(path, ignore_errors=True)
 
 
 def _as_list(value):

@@ -1,0 +1,172 @@
+"""Run a command line on a host without Python, for `raw`, `script` and other actions.
+
+Three shells are involved. The outer one runs as the login user, and reports when the command has ended: a server that
+the command has started may keep the output open for days. The middle one runs as the task's user, and prepares the
+environment. The inner one, which is the login shell or `executable`, reads the user's line.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import re
+import secrets
+import shlex
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from pyplay.connection.base import DEFAULT_SHELL, Completed
+from pyplay.connection.become.start import END_PREFIX, NotStarted, start_program
+from pyplay.connection.kinds import LOGIN_KINDS
+from pyplay.connection.shells import exports, run_input_until
+from pyplay.diagnostics.errors import PyplayError, RunnerError
+from pyplay.shipping.session import MAX_OUTPUT
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Mapping
+
+    from pyplay.connection.base import Connection
+    from pyplay.connection.become.start import StartedProgram
+    from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.tasks.live_output import LineStream, LiveOutput
+
+_CHUNK = 1 << 16
+_EXIT_SECONDS = 1.0  # for the outer shell to exit after its report
+_STDERR_PREFIX = "E-"  # prefixes the marker that is written to standard error
+# The report is assembled, so that `ps` does not show it. The shell's own "Killed" goes nowhere.
+_OUTER = (
+    '{before}exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); s=$?; {after}'
+    "printf %s%s:%s: {prefix} {marker} $s; printf %s%s:%s: {prefix} {marker} $s >&3; exit $s"
+)
+# On a terminal, a lost connection hangs up the outer shell, and its exit hangs up the foreground group. So it outlives
+# the first, and before the second it lets another shell take the foreground and die there.
+_ON_TERMINAL = {"before": "trap : HUP; ", "after": 'ENV= /bin/sh -ic "kill -9 \\$\\$"; '}
+_ON_PIPES = {"before": "", "after": ""}
+_USABLE_DIRECTORY = 'test -r "$PWD" && test -x "$PWD" || cd 2>/dev/null || cd /; '
+_USUAL_TERMINAL = "stty min 0 opost onlcr 2>/dev/null; "  # lines end in CRLF, and reading gives end-of-file
+
+
+def named_shell(destination: Destination) -> str | None:
+    """Return the shell that runs `raw` command lines, or None to use the login shell of the SSH user."""
+    shell = destination.connection.shell_executable
+    logs_in = destination.connection.kind in LOGIN_KINDS and destination.become is None
+    return None if logs_in and shell == DEFAULT_SHELL else shell
+
+
+@dataclass(frozen=True, slots=True)
+class RawCommand:
+    """A command line, and the shell that reads it: a command line itself, or None for the login shell.
+
+    With `terminal`, the command has one stream of output. If it has `stdin` too, it must not read more than that.
+    """
+
+    line: str
+    shell: str | None
+    environment: Mapping[str, str]
+    stdin: bytes = b""
+    terminal: bool = False
+
+    async def start(self, connection: Connection, destination: Destination) -> RunningCommand | Completed:
+        """Start the command. If the login shell rejects it, return how that ended. Raises like `start_program`."""
+        marker, become = f"PYPLAY-{secrets.token_hex(8)}", destination.become
+        greeting = f"echo; echo {marker}; "
+        stdin, reader = self.stdin, ""
+        if variables := exports(self.environment):  # other users can read a command line, and sudo logs it
+            stdin = f"{variables}\n{marker}\n".encode("utf-8", "surrogateescape") + stdin
+            reader = run_input_until(marker)
+        prepare = reader + (_USUAL_TERMINAL if self.terminal and not self.stdin else "")
+        if self.shell is None:  # its start-up files may print, so the greeting comes after them
+            argv = [DEFAULT_SHELL, "-c", f'{prepare}exec "${{SHELL:-/bin/sh}}" -c "$0"', greeting + self.line]
+        else:
+            prepare = f"echo {_STDERR_PREFIX}{marker} >&2; {greeting}{prepare}{_USABLE_DIRECTORY}"
+            program = self.shell if "=" in self.shell else f"exec {self.shell}"
+            argv = [DEFAULT_SHELL, "-c", f"{prepare}{program} -c {shlex.quote(self.line)}"]
+        outer = _OUTER.format(prefix=END_PREFIX, marker=marker, **(_ON_TERMINAL if self.terminal else _ON_PIPES))
+        around = (DEFAULT_SHELL, "-c", outer, "sh")
+        try:
+            started = await start_program(
+                connection, become, argv, marker=marker, first=stdin, pty=self.terminal, around=around
+            )
+        except NotStarted as error:
+            if error.status is None or become is not None:
+                raise
+            # Nothing has run. The host may lack /bin/sh, or have a restricted login shell.
+            line = greeting + reader + self.line
+            argv = ["eval", line] if self.shell is None else [*shlex.split(self.shell), "-c", line]
+            try:
+                started = await start_program(connection, None, argv, marker=marker, first=stdin)
+            except NotStarted as again:
+                if not again.status:
+                    raise
+                return Completed(again.status, b"", f"{again.output}\n".encode())
+        return RunningCommand(started, marker, filters_errors=self.shell is not None and argv[0] == DEFAULT_SHELL)
+
+
+@dataclass(frozen=True, slots=True)
+class RunningCommand:
+    """A command that has started. If `filters_errors`, its standard error begins after a marker."""
+
+    started: StartedProgram
+    marker: str
+    filters_errors: bool
+
+    async def finish(self, live: LiveOutput | None) -> Completed:
+        """Return the command's status and output once it has ended. Cancelling this hangs up on the command."""
+        process, first_errors = self.started.process, f"{_STDERR_PREFIX}{self.marker}\n"
+        if live and self.filters_errors:
+            live.stderr.start_after(first_errors.strip())
+        errors = asyncio.ensure_future(self._read(process.read_error, self.started.errors, live and live.stderr))
+        try:
+            process.write_eof()
+            reading = asyncio.ensure_future(self._read(process.read, self.started.rest, live and live.stdout))
+            try:
+                await asyncio.wait((reading, errors), return_when=asyncio.FIRST_COMPLETED)
+                if errors.done():
+                    errors.result()
+                out, status = await reading
+            finally:
+                reading.cancel()
+            if status is None:
+                status = await process.wait()
+            elif not self.started.has_terminal:
+                await errors
+            with suppress(TimeoutError, PyplayError):  # closing any sooner would hang up on the servers
+                async with asyncio.timeout(_EXIT_SECONDS):
+                    await process.wait()
+                    await errors
+        finally:
+            errors.cancel()
+            process.close()
+        text = errors.result()[0] if errors.done() and not errors.cancelled() and not errors.exception() else b""
+        before, separator, after = text.partition(first_errors.encode())
+        return Completed(status, out, after if separator else before)
+
+    async def _read(
+        self, read: Callable[[int], Awaitable[bytes]], data: bytes, lines: LineStream | None
+    ) -> tuple[bytes, int | None]:
+        """Read a stream up to the outer shell's report, and return the text and the status. Feed the text to `lines`.
+
+        The status is None if the stream ends first. Raises RunnerError if it exceeds the limit on module output.
+        """
+        start = f"{END_PREFIX}{self.marker}:".encode()
+        report, longest = re.compile(start + rb"(\d{1,3}):"), len(start) + 4
+        text, shown = bytearray(), 0
+        while True:
+            searched = max(0, len(text) - longest)
+            text += data
+            if len(text) > MAX_OUTPUT:
+                raise RunnerError(f"the command wrote more than {MAX_OUTPUT} bytes")
+            match = report.search(text, searched)
+            if match:
+                status, text = int(match[1]), text[: match.start()]
+                break
+            if lines:  # the report holds no line break, so no part of it is shown
+                end = max(shown, *(text.rfind(mark, searched) + 1 for mark in (b"\n", b"\r")))
+                lines.feed(bytes(text[shown:end]))
+                shown = end
+            if not (data := await read(_CHUNK)):
+                status = None
+                break
+        if lines:
+            lines.feed(bytes(text[shown:]))
+        return bytes(text), status
