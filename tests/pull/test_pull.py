@@ -92,6 +92,34 @@ def test_purge_spares_a_clone_with_work_of_its_own(pyplay, origin):
     assert (refused.code, "exist only in" in refused.err, (pyplay.root / "checkout").exists()) == (5, True, True)
 
 
+@pytest.mark.parametrize(
+    "work",
+    [
+        "git config status.showUntrackedFiles no; touch mine",
+        "mkdir -p .git/info; echo mine >.git/info/exclude; touch mine",
+        "git checkout -q --detach; git commit --allow-empty -m mine; git tag keep; git checkout -",
+        "git checkout -q --detach; git commit --allow-empty -m mine",
+        "git tag mine",
+        "git update-index --assume-unchanged local.yml; echo >>local.yml",
+        "mkdir -p .git/hooks; echo true >.git/hooks/post-merge",
+        "echo damaged >.git/HEAD",
+    ],
+)
+def test_purge_needs_proof_that_the_remote_has_everything(pyplay, origin, work):
+    origin.git("clone", origin.url, "../checkout")
+    script = f"git config user.name a; git config user.email a@example.org; {work}"
+    subprocess.run(["/bin/sh", "-ec", script], cwd=pyplay.root / "checkout", env=pyplay.environ, check=True)
+    refused = origin.pull("--purge")
+    assert (refused.code, "--purge" in refused.err, (pyplay.root / "checkout").exists()) == (5, True, True), refused
+
+
+def test_purge_deletes_a_shallow_checkout_of_a_tag(pyplay, origin):
+    origin.git("tag", "v1")
+    origin.commit({"later": ""})
+    assert origin.pull("-C", "v1").code == 0
+    assert (origin.pull("-C", "v1", "--purge").code, (pyplay.root / "checkout").exists()) == (0, False)
+
+
 @pytest.mark.needs("svn", "svnadmin")
 def test_a_subversion_checkout_is_updated_and_its_own_work_is_not_purged(pyplay):
     def svn(*words):

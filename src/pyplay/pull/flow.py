@@ -8,7 +8,6 @@ import os
 import random
 import shutil
 import socket
-import subprocess
 import time
 from contextlib import chdir, contextmanager
 from pathlib import Path
@@ -17,6 +16,7 @@ from typing import TYPE_CHECKING
 from pyplay.config.settings import load_settings
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.pull.checkout import check_out
+from pyplay.pull.own_work import check_remote_has_all
 from pyplay.source.state import state_directory
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -25,15 +25,6 @@ if TYPE_CHECKING:
 
     from pyplay.pull.checkout import Repository
     from pyplay.run.request import Caller, RunRequest
-
-_OWN_WORK = (
-    ("git", "status", "--porcelain"),
-    ("git", "log", "-1", "--branches", "--glob=refs/stash*", "--not", "--remotes"),
-    ("hg", "status"),
-    ("hg", "log", "--limit=1", "--rev=not public()"),
-    ("svn", "status", "--ignore-externals"),
-)
-"""Commands that print something if a checkout holds work of its own."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -63,7 +54,7 @@ def pull(
         time.sleep(seconds)
     with _locked(directory):
         if request.purge and not request.repository.clean:
-            _check_holds_no_work(directory)
+            check_remote_has_all(directory, request.repository.private_key and _outside(request.repository.private_key))
         repository = replace(request.repository, url=_outside(request.repository.url))
         code, changed = check_out(repository, str(directory), caller, request.run.verbose)
         if code and (not request.force or request.repository.verify_commit or not directory.is_dir()):
@@ -155,15 +146,6 @@ def _playbooks(directory: Path, named: Sequence[str], fqdn: str) -> Sequence[str
             return [name]
     message = f"Could not find a playbook to run: {directory} has no {' or '.join(candidates)}"
     raise OptionsError.of("pull-playbook", message, help="add local.yml, or name the playbook on the command line")
-
-
-def _check_holds_no_work(directory: Path) -> None:
-    """Raise OptionsError if `directory` is a checkout with files or commits that its remote does not have."""
-    for query in _OWN_WORK:
-        is_its_kind = (directory / f".{query[0]}").exists() and shutil.which(query[0])
-        if is_its_kind and subprocess.run(query, cwd=directory, capture_output=True, check=False).stdout:
-            message = f"--purge would delete changes or commits that exist only in {directory}"
-            raise OptionsError.of("pull-directory", message, help="choose another directory, or add --clean")
 
 
 def _purge(directory: Path) -> None:
