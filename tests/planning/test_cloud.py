@@ -53,6 +53,21 @@ def test_an_instance_keeps_its_id_when_its_name_is_changed_or_removed(aws):
 
 
 @pytest.mark.slow
+def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
+    aws.write(machine("web"), names_region=False)
+    aws.pyplay.environ["AWS_REGION"] = "us-east-1"
+    aws.run("apply")
+    [instance] = aws.instances()
+    aws.pyplay.environ["AWS_REGION"] = "eu-west-1"
+    assert "another account or region" in aws.run("drift")
+    assert "another account or region" in aws.run("destroy", code=2)
+    assert instance in aws.pyplay("ledger", "list").out
+    aws.pyplay.environ["AWS_REGION"] = "us-east-1"
+    aws.ec2.terminate_instances(InstanceIds=[instance])
+    assert "Done: 1 forgotten." in aws.run("destroy")
+
+
+@pytest.mark.slow
 def test_a_network_is_renamed_repaired_and_destroyed_in_reverse_order(aws):
     aws.write(*network())
     aws.run("apply")

@@ -31,12 +31,13 @@ class Account:
     def __init__(self, pyplay, url, ec2, s3):
         self.pyplay, self.url, self.ec2, self.s3 = pyplay, url, ec2, s3
 
-    def write(self, *tasks):
+    def write(self, *tasks, names_region=True):
+        connection = {"endpoint_url": self.url} | ({"region": REGION} if names_region else {})
         play = {
             "hosts": "localhost",
             "gather_facts": False,
             "vars": {"ansible_python_interpreter": sys.executable},
-            "module_defaults": {"group/amazon.aws.aws": {"endpoint_url": self.url, "region": REGION}},
+            "module_defaults": {"group/amazon.aws.aws": connection},
             "tasks": tasks,
         }
         (self.pyplay.root / "site.yml").write_text(json.dumps([play]))

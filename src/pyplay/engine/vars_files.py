@@ -36,6 +36,11 @@ class VarsFiles:
         self._merging = context.settings.hash_behaviour == "merge"
         self._paths_by_host: dict[str, tuple[str, ...]] = {}
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
+        self._unread: dict[str, str] = {}
+
+    def unread(self, host: str) -> str:
+        """Return the first file that was skipped for `host`, as it is written in the play, or ""."""
+        return self._unread.get(host if self.varying else "", "")
 
     def read(self, hosts: Iterable[str]) -> list[str]:
         """Load the files for `hosts`, or once for all hosts if the names do not vary.
@@ -67,7 +72,9 @@ class VarsFiles:
         return find_causing_unknown(error) is not None
 
     def _read(self, host: str) -> None:
-        paths = tuple(path for choices in self._entries if (path := self._path(choices, host)) is not None)
+        found = [(choices, self._path(choices, host)) for choices in self._entries]
+        self._unread[host] = next((str(choices[0]) for choices, path in found if path is None and choices), "")
+        paths = tuple(path for _, path in found if path is not None)
         if self._paths_by_host.get(host, ()) == paths:
             return
         values = self._merged_values(paths)

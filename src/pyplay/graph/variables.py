@@ -40,11 +40,13 @@ class Reads:
     """What several templates read in total. Most attributes are those of `expressions.TextReads`.
 
     `names` maps each variable to the location that reads it. `required` holds the variables that must be defined.
+    `texts` holds the templates and expressions themselves.
     """
 
     names: dict[str, Origin | None] = field(default_factory=dict[str, "Origin | None"])
     required: set[str] = field(default_factory=set[str])
     files: list[str] = field(default_factory=list[str])
+    texts: list[str] = field(default_factory=list[str])
     opaque: str = ""
     random: bool = False
     any_name: bool = False
@@ -127,6 +129,7 @@ class PlayVariables:
             reads.opaque, reads.random = reads.opaque or reading.opaque, reads.random or reading.random
             reads.any_name |= reading.any_name
             reads.files += reading.files
+            reads.texts.append(source)
             strict = rendered and reading.strict
             reads.required.update(reading.names if strict else ())
             for name in reading.names:

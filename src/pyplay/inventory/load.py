@@ -90,7 +90,6 @@ class _InventoryLoader:
     def __init__(self, context: ParseContext, basedir: str) -> None:
         self.context, self.basedir = context, basedir
         self.inventory = context.inventory
-        self.parsed = 0
         patterns = context.settings.inventory_ignore_patterns
         self.ignored = re.compile("|".join(f"(?:{pattern})" for pattern in patterns)) if patterns else None
 
@@ -161,10 +160,11 @@ class _InventoryLoader:
             if not parser.accepts(source, self.context):
                 continue
             if self.attempt(name, parser, source, where, reasons):
-                self.parsed += 1
+                self.inventory.parsed[source] = True
                 return True
             if name == "script" and is_program(source):
                 break  # Ansible would read the program's own lines as an INI inventory
+        self.inventory.parsed[source] = False
         self.report_unparsed(source, reasons)
         return False
 
@@ -215,7 +215,7 @@ class _InventoryLoader:
     def finish(self) -> None:
         """Report the problems that concern the inventory as a whole."""
         settings, on_warning = self.context.settings, self.context.on_warning
-        if not self.parsed:
+        if not any(self.inventory.parsed.values()):
             message = "no inventory was parsed, so only the implicit localhost is available"
             diagnostic = Diagnostic(
                 "no-inventory", message, severity=Severity.WARNING, help="specify an inventory with -i"

@@ -47,6 +47,7 @@ class Inventory:
 
     Attributes:
         version: Incremented whenever membership or group variables change. Cached values are valid for one version.
+        parsed: Each file or host list that was tried as a source, and whether it could be read.
         vars_files: The `group_vars` and `host_vars` next to the inventory sources, in the order of the sources.
         precedence: The order of the layers of group variables.
         merging: Whether `hash_behaviour` is `merge`.
@@ -65,6 +66,7 @@ class Inventory:
         self.hosts = Hosts()
         self.groups: dict[str, Group] = {"all": Group("all"), "ungrouped": Group("ungrouped")}
         self.sources: list[str] = []
+        self.parsed: dict[str, bool] = {}
         self.vars_files: list[VarsFiles] = []
         self.precedence, self.merging = precedence, merging
         self.replace_invalid, self.mismatch = replace_invalid, mismatch

@@ -30,6 +30,7 @@ class Transaction:
         remove: The entries and documents to delete. They are deleted before `put` is stored.
         changes: The records to append to the history. Each belongs to the run that `record.entry.run` names.
         blobs: The results of `Codec.arguments` and `Codec.content`, by digest.
+        removed_blobs: The digests of the blobs to delete. Nothing else may refer to them.
         durable: Whether the write must survive a power cut. Otherwise it only survives a crash of the process.
     """
 
@@ -37,6 +38,7 @@ class Transaction:
     remove: list[Entry | Document] = field(default_factory=list["Entry | Document"])
     changes: list[ChangeRecord] = field(default_factory=list["ChangeRecord"])
     blobs: dict[str, bytes] = field(default_factory=dict[str, bytes])
+    removed_blobs: list[str] = field(default_factory=list[str])
     durable: bool = False
 
 

@@ -43,10 +43,13 @@ _CLAIM_FIELDS = (
     "along",
     "handler",
     "receipt",
+    "title",
+    "notify",
+    "sources",
 )
 _OWNERSHIPS = {item.value: item for item in Ownership}
 _IN_CLEAR = b"in clear: "
-_SENSITIVE_FIELDS = ("address", "item", "name", "route", "lifecycle", "along")  # these may hold a secret
+_SENSITIVE_FIELDS = ("address", "item", "name", "title", "route", "lifecycle", "along")  # these may hold a secret
 _ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
@@ -123,6 +126,10 @@ class Codec:
         packed = self._key.unseal(blob)
         return in_clear if packed is None else zlib.decompress(packed)
 
+    def can_decrypt(self, blob: bytes) -> bool:
+        """Whether a blob from `content` was sealed with this key."""
+        return self._key.unseal(blob.partition(b"\n")[2] if blob.startswith(_IN_CLEAR) else blob) is not None
+
     def entry(self, entry: Entry) -> tuple[str, dict[str, Any]]:
         """Return the name under which `entry` is stored within its scope and kind, and its body.
 
@@ -155,7 +162,7 @@ class Codec:
     def _read_claim(self, body: dict[str, Any]) -> Claim:
         # Interned keyword names are matched by identity, which is faster than comparing text.
         fields: dict[str, Any] = dict(zip(map(sys.intern, body), body.values(), strict=True))
-        fields["watched"] = tuple(body.get("watched", ()))
+        fields["watched"], fields["notify"] = tuple(body.get("watched", ())), tuple(body.get("notify", ()))
         if "secret" in body:
             unsealed = self._unseal(body["secret"])
             placeholders = {"address": "(secret)", "unreadable": body["secret"]}

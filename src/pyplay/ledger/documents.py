@@ -46,6 +46,12 @@ INTENT = "intent"
 PROJECTS = "projects"
 """One document per stack or playset, with the names of the projects that use it. See `pyplay.ledger.projects`."""
 
+SOURCES = "sources"
+"""One document per set of inventory sources, with their names. Its own name is the value of `Claim.sources`."""
+
+KEY = "key"
+"""One document, whose body is a digest that identifies the key of the workspace's secrets."""
+
 MOVES = "moves"
 """One document per renaming, with its moves. Its name is a `timed_name`."""
 

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.model import Entry, Unreadable
+from pyplay.ledger.model import Entry, Key, Unreadable
 from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.resources.undo import PARTS
+from pyplay.remote.module_utils.resources.survey import digest
 from pyplay.source.booleans import read_boolean
 from pyplay.source.shapes import is_list
 
@@ -28,6 +31,10 @@ ON_REQUEST = {
 }
 """By kind of resource, the attributes that a task manages only if it sets the option of the same name."""
 
+_TEXT_OPTIONS = (
+    "line", "block", "replace", "value", "job", "minute", "hour", "day", "month", "weekday", "special_time",
+    "key_options", "opts", "baseurl",
+)  # fmt: skip
 _MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task only appends the group adm
 
 
@@ -104,11 +111,43 @@ def drifted_attributes(entry: Entry, actual: Mapping[str, Any] | None) -> list[s
     return sorted(name for name in names & applied.keys() & actual.keys() if applied[name] != actual[name])
 
 
-def checksums_by_stack(entry: Entry, arguments: Callable[[str], Mapping[str, Any] | None]) -> dict[str, str]:
-    """Return the checksum of the content that each stack last wrote to a file. `arguments` is `Ledger.arguments`."""
-    writers = (claim for claim in entry.claims if "content" in claim.watched and claim.module.endswith("copy"))
-    pairs = ((claim.stack, (arguments(claim.arguments) or {}).get("checksum")) for claim in writers)
-    return {stack: checksum for stack, checksum in pairs if checksum}
+def contents_by_stack(entry: Entry, arguments: Callable[[str], Mapping[str, Any] | None]) -> dict[str, str]:
+    """Return what each stack last asked a file, or a part of one, to hold. `arguments` is `Ledger.arguments`."""
+    contents: dict[str, str] = {}
+    for claim in entry.claims:
+        args = arguments(claim.arguments) or {}
+        if entry.key.kind in PARTS and args:
+            contents[claim.stack] = repr([args.get(name) for name in _TEXT_OPTIONS] if claim.present else None)
+        elif "content" in claim.watched and claim.module.endswith("copy") and args.get("checksum"):
+            contents[claim.stack] = args["checksum"]
+    return contents
+
+
+def is_put_back(
+    entry: Entry,
+    actual: Mapping[str, Any] | None,
+    entries: Mapping[Key, Entry],
+    arguments: Callable[[str], Mapping[str, Any] | None],
+) -> bool:
+    """Whether the lines that the task of `entry` removes are exactly those that other tasks add to the same file.
+
+    That is the state in which every run leaves the file, and so no drift. `entries` are those of the scope.
+    """
+    if entry.key.kind != "part" or entry.attributes is not None or actual is None or not entry.claims:
+        return False
+    file, last = entry.key.identity.partition("#")[0] + "#", entry.claims[-1]
+    removing, parts = (
+        arguments(last.arguments) or {},
+        (each for key, each in entries.items() if key.identity.startswith(file)),
+    )
+    adding = (claim for part in parts for claim in part.claims[-1:] if claim.present and claim.stack == last.stack)
+    calls = (arguments(claim.arguments) or {} for claim in sorted(adding, key=lambda claim: claim.order))
+    lines = [line for args in calls for line in str(args.get("line") or args.get("block") or "").splitlines()]
+    if pattern := removing.get("regexp") or removing.get("regex"):
+        lines = [line for line in lines if re.search(str(pattern), line + "\n")]
+    else:
+        lines = [line for line in lines if str(removing.get("search_string") or removing.get("line")) in line]
+    return bool(lines) and digest("\n".join(lines)) == actual.get("content")
 
 
 def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -> str:
@@ -123,6 +162,8 @@ def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
     if changing.intersection(drifted_attributes(entry, resource.before)):
         return "drift" if same_arguments else "both"
+    if same_arguments and len({claim.present for claim in entry.claims}) > 1:
+        return ""  # one task removes it and another adds it, in every run
     # If there are no attributes to compare and the same arguments now cause a change, the host must have changed.
     is_opaque = len(entry.claims) == 1 and before.keys().isdisjoint(entry.claims[0].watched)
     is_opaque = is_opaque or (resource.before == resource.after and not resource.unknown)  # such as under `recurse`

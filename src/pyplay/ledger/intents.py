@@ -20,14 +20,14 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.machines import admitted
-from pyplay.ledger.model import ChangeRecord, Document, Entry, Key
+from pyplay.ledger.model import ChangeRecord, Claim, Document, Entry, Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.writer import Writer, store_undo_data
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.base import Ledger
 
@@ -55,14 +55,22 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
 
 def read(ledger: Ledger, document: Document) -> list[ChangeRecord]:
     """Return the intents of a document."""
-    pages: list[list[Any]] = [document.body or []]
-    while pages[-1] and (digest := pages[-1][0].get(_EARLIER)):
-        pages.append(json.loads(ledger.content(digest) or "[]"))
+    pages = [document.body or [], *_earlier_pages(ledger, document).values()]
     return [ledger.codec.read_change(body) for page in reversed(pages) for body in page]
+
+
+def _earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
+    """Return the pages that were moved out of `document`, newest first, by the digest of their blobs."""
+    pages: dict[str, list[Any]] = {}
+    page: list[Any] = document.body or []
+    while page and (digest := page[0].get(_EARLIER)):
+        page = pages[digest] = json.loads(ledger.content(digest) or "[]")
+    return pages
 
 
 def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], transaction: Transaction) -> None:
     """Add a write to `transaction` that replaces the document's contents with `intents`."""
+    transaction.removed_blobs += _earlier_pages(ledger, document)
     if body := [ledger.codec.change(intent) for intent in intents]:
         transaction.put.append(replace(document, body=body))
     elif document.version:
@@ -87,6 +95,20 @@ def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
         return transaction
 
     update(ledger, build_batch)
+
+
+def notifying_claims(
+    ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], runs: Collection[str]
+) -> Iterable[Claim]:
+    """Return the claims of the open intents whose tasks notify handlers, and whose resources have changed since."""
+    return {
+        (claim := record.entry.claims[0]).claimant[:3] + claim.notify: claim
+        for record in read(ledger, ledger.document(INTENT, scope))
+        if record.entry.run in runs
+        and record.entry.claims[0].notify
+        and not record.entry.pending  # a task that leaves a job behind has had its result
+        and _differs(record.before, observed.get(record.entry.key, record.before))
+    }.values()
 
 
 def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], runs: Iterable[str]) -> None:

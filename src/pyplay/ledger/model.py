@@ -80,7 +80,8 @@ class Claim:
         host: The inventory host that the task ran for.
         address: The task's address, which is a name that stays the same between runs.
         item: The `[key]` suffix of the loop item, if any.
-        name: The task's name.
+        name: The task's name as written.
+        title: The rendered name, if it differs.
         order: A number that sorts claims by the time at which they were first recorded.
         action: The module that the task names.
         module: The module that the host ran. For example, a `template` task runs `copy`.
@@ -101,6 +102,8 @@ class Claim:
         secret: Whether the address, name, route or rules contain a secret. If so, they are stored sealed.
         unreadable: The sealed form of those fields, if they could not be decrypted.
         receipt: A digest of the module call, which lets later runs skip reporting the same call (see `receipts.py`).
+        notify: The handlers and topics that the task notifies when it changes something.
+        sources: Identifies the inventory sources with which the claim was last made. Empty if they are not recorded.
     """
 
     stack: str
@@ -125,6 +128,9 @@ class Claim:
     secret: bool = False
     unreadable: str = ""
     receipt: str = ""
+    title: str = ""
+    notify: tuple[str, ...] = ()
+    sources: str = ""
 
     @property
     def shown(self) -> str:

@@ -44,9 +44,12 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
     from pyplay.run.runs import run_playbooks  # noqa: PLC0415  # slow to import: it loads asyncio
 
     mode = mode_of(project)
-    return run_playbooks(
-        project, console, playbooks, zygote, mode=mode, needs_addresses=mode is not plain_mode, tracking=tracking
-    )
+    if mode is plain_mode:
+        return run_playbooks(project, console, playbooks, zygote, mode=mode, needs_addresses=False, tracking=tracking)
+    from pyplay.planning.unrecorded import warning_of_unrecorded  # noqa: PLC0415  # only beside a ledger
+
+    observing = partial(warning_of_unrecorded, project)
+    return run_playbooks(project, console, playbooks, zygote, mode=mode, observing=observing, tracking=tracking)
 
 
 def mode_of(project: Project) -> Callable[[], RunMode]:

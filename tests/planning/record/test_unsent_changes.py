@@ -126,6 +126,10 @@ def test_the_intents_of_a_long_loop_are_kept_in_order_and_not_rewritten(tmp_path
         document = ledger.document(INTENT, "web1")
         assert [intent.entry.key for intent in intents.read(ledger, document)] == keys
         assert len(document.body) < 20
+        page = document.body[0]["earlier"]
+        assert ledger.blob(page)
+        intents.settle(ledger, "web1", dict.fromkeys(keys), ["run"])
+        assert (ledger.documents(INTENT), ledger.blob(page)) == ([], None)
 
 
 @pytest.mark.parametrize(("state", "kept"), [("may still be running", ["old"]), ("still running", ["new", "old"])])

@@ -31,6 +31,7 @@ from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.planning.record import editing
 from pyplay.planning.record.opening import locks_of, open_ledger
+from pyplay.planning.record.same_key import record_key
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import REQUEST_FIELDS
@@ -78,6 +79,12 @@ def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[
 
 def _print_line(line: str) -> None:
     sys.stdout.write(one_line(line) + "\n")
+
+
+def _check_exists(ledger: SqlLedger) -> None:
+    if not ledger.lineage():
+        message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
+        raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
 
 
 def _print_entries(verb: str, entries: Iterable[Entry]) -> None:
@@ -176,12 +183,22 @@ def forget(project: Project, ledger: SqlLedger, *, keys: Sequence[str]) -> None:
     _print_entries("Forgot", editing.forget(project, ledger, keys))
 
 
+@_subcommand("adopt-key", LOCK)
+def adopt_key(project: Project, ledger: SqlLedger) -> None:
+    """Use your key from now on, after the workspace's key was lost. What the old key has encrypted stays unreadable."""
+    _check_exists(ledger)
+    with locks_of(project, ledger, "ledger adopt-key") as locks:
+        locks.take([ledger_locks.WORKSPACE])
+        record_key(ledger)
+    _print_line(
+        f"The workspace {ledger.workspace} now uses your key; apply each playbook once to encrypt its records anew"
+    )
+
+
 @_subcommand("pull")
 def pull(_project: Project, ledger: SqlLedger) -> None:
     """Write the whole workspace to standard output, for a backup or for `push`. Secrets stay encrypted."""
-    if not ledger.lineage():
-        message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
-        raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
+    _check_exists(ledger)
     with tempfile.TemporaryFile("w+") as spool:  # so that a slow pipe does not block the ledger's writers
         dump.pull(ledger, spool)
         spool.seek(0)

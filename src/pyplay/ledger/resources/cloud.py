@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 SHAPE = (
     "{scope: NAME, read: MODULE, read_args: {OPTION: '{ids}'}, found: PATH, id: PATH}; the other keys are name, "
     "result, removed, count, purge and ignore (strings), connection, selectors, untracked and inert (lists), and "
-    "select, fixed, fields and needs (mappings)"
+    "select, fixed, fields, needs and place (mappings)"
 )
 
 
@@ -48,6 +48,7 @@ class ById:
     fixed: Mapping[str, str] = field(default_factory=dict[str, str])
     fields: Mapping[str, str] = field(default_factory=dict[str, str])
     needs: Mapping[str, str] = field(default_factory=dict[str, str])
+    place: Mapping[str, str] = field(default_factory=dict[str, str])
 
     def name_in(self, args: Mapping[str, Any]) -> str:
         """Return the name that a call gives its resource, or ""."""
@@ -64,7 +65,11 @@ class ById:
 
     def reading(self, args: Mapping[str, Any], ids: Sequence[str]) -> dict[str, Any]:
         """Return the arguments with which the `read` module describes `ids`."""
-        return {name: args[name] for name in self.connection if name in args} | _filled(self.read_args, ids)
+        return self.connecting(args) | _filled(self.read_args, ids)
+
+    def connecting(self, args: Mapping[str, Any]) -> dict[str, Any]:
+        """Return those of `args` that say which account and region a module calls."""
+        return {name: args[name] for name in self.connection if name in args}
 
     def selecting(self, args: Mapping[str, Any], ids: Sequence[str]) -> dict[str, Any]:
         """Return `args`, changed so that the module acts on `ids` instead of searching."""
@@ -164,6 +169,7 @@ _SHAPES: dict[str, Callable[[Any], bool]] = {
     ),
     **dict.fromkeys(("read_args", "select"), is_map),
     **dict.fromkeys(("fixed", "fields", "needs"), _are_paths),
+    "place": lambda value: is_map(value) and all(map(_is_text, (*value, *value.values()))),
 }
 
 

@@ -86,8 +86,15 @@ def _resource(entry: Any) -> Resource:
         implied=bool(entry.get("implied")),
         kept=validate_undo_data(entry.get("kept")) | altered_attributes(before, after),
         contents=validate_contents(entry["contents"]) if "contents" in entry else None,
+        members=_members(entry["members"]) if "members" in entry else "",
         **lists,
     )
+
+
+def _members(value: Any) -> str:
+    if not isinstance(value, str) or len(value) > _MAX_RESOURCES * 20:
+        raise BadEntryError("'members' must be a string of digests")
+    return value
 
 
 def _list(value: Any, member: Callable[[Any], Any]) -> tuple[Any, ...]:

@@ -13,6 +13,7 @@ The keys are:
 - `configured`: whether the package's configuration was left over from an earlier installation.
 - `directory`: set if the directory of a checkout already existed.
 - `hooks`: the digests of the git hooks that a checkout had when it was cloned, separated by spaces.
+- `place`: a digest of the account and region in which a cloud resource was made. The controller sets it.
 - `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set
   this key, or the next two.
 - `first_user`: the one among them who reported that pyplay created the resource, or first changed it.
@@ -35,6 +36,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
 REFERENCE = "@"
+PLACE = "place"
 _MAX_LENGTHS = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8, "hooks": 8_192}
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100

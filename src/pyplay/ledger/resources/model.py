@@ -76,6 +76,7 @@ class Resource:
             dependency. Only the call that changes such a resource reports it.
         kept: The data needed to undo the change (see `kept.py`). It is secret, and is never compared with a plan.
         contents: For a directory that a plan removes, what it holds (see `contents.py`).
+        members: For an archive in a plan, the `short_digest` of each of its paths, with spaces between. May be empty.
     """
 
     id: ResourceId
@@ -97,6 +98,7 @@ class Resource:
     implied: bool = False
     kept: Mapping[str, Any] = field(default_factory=dict[str, Any])
     contents: Mapping[str, Any] | None = None
+    members: str = ""
 
     @property
     def changes(self) -> bool:

@@ -16,6 +16,7 @@ pyplay_resources:
           session_token, aws_session_token, profile, aws_profile, endpoint_url, aws_endpoint_url, region, aws_region,
           validate_certs, aws_ca_bundle, aws_config,
         ]
+        place: {amazon.aws.aws_caller_info: account, amazon.aws.aws_az_info: availability_zones.region_name}
       name: name|tags.Name|resource_tags.Name
       result: instance_ids|terminate_success
       count: exact_count
@@ -84,6 +85,7 @@ pyplay_resources:
     by_id:
       <<: *aws
       ignore: "aws:"
+      place: {amazon.aws.aws_caller_info: account}  # an account lists the buckets of all regions
       read: amazon.aws.s3_bucket_info
       read_args: {name: "{id}", bucket_facts: {bucket_tagging: true, bucket_versioning: true}}
       found: buckets

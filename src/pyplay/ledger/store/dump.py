@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.store.sql import SqlLedger
 
-FORMAT = 1
+FORMAT = 2
 
 _TABLES = {  # to limit memory use, rows are read in groups with the same value in the first column
     "entries": ("scope", "kind", "name", "version", "body", "receipts"),
@@ -88,7 +88,7 @@ def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False
 
 
 def _check_header(ledger: SqlLedger, header: Any, *, force: bool) -> None:
-    if header["pyplay_ledger"] != FORMAT:
+    if header["pyplay_ledger"] not in range(1, FORMAT + 1):
         raise LedgerError.of(
             "bad-ledger-file", "this version of pyplay does not support the file's format", help="upgrade pyplay"
         )

@@ -27,6 +27,7 @@ MIGRATIONS = (
         "CREATE TABLE pyplay_locks (workspace TEXT, name TEXT, holder TEXT NOT NULL, PRIMARY KEY (workspace, name))",
     ),
     ("ALTER TABLE pyplay_entries ADD COLUMN receipts TEXT NOT NULL DEFAULT ''",),
+    (),  # claims have more fields, and there are new kinds of document
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 
@@ -36,8 +37,17 @@ def migrate(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> 
 
     Raises LedgerError if the database's schema is newer than all of them.
     """
-    if _version(database) == len(migrations):
+    if (version := _version(database)) == len(migrations):
         return
+    try:
+        _migrate(database, migrations)
+    except LedgerError:
+        # If only the number would change, those who may not write can go on reading.
+        if not 0 < version < len(migrations) or any(migrations[version:]):
+            raise
+
+
+def _migrate(database: Any, migrations: Sequence[Sequence[str]]) -> None:
     with database.transaction():
         version = _version(database)
         if version > len(migrations):

@@ -161,6 +161,8 @@ class SqlLedger:
                 self._alter_each(table.insert, [self._row(row) for row in transaction.put if type(row) is kind])
             self._index([row for row in transaction.put if isinstance(row, Entry)])
             self._add_changes(transaction.changes)
+            if removed := [(workspace, digest) for digest in transaction.removed_blobs]:
+                database.execute_many("DELETE FROM pyplay_blobs WHERE workspace = ? AND digest = ?", removed)
             blobs = [(workspace, *blob) for blob in transaction.blobs.items()]
             database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
 

@@ -7,7 +7,7 @@ to decide which replaced resources may be removed. A *step* is the plan's entry 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
@@ -29,7 +29,7 @@ from pyplay.templating.views import View, viewing
 from pyplay.variables.versions import VERSIONS
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.contract.messages import Round
     from pyplay.engine.context import RunContext, Variables
@@ -73,12 +73,14 @@ class Applier(Observer):
     """Observes the apply of `plan`.
 
     `contradicted` maps each host that no longer matched the plan to the result that stopped it. `has_acted` stays
-    false for as long as it is certain that no task has changed anything. `store` holds the run's variables.
+    false for as long as it is certain that no task has changed anything. `store` holds the run's variables, and
+    `answers` what its `vars_prompt` got, by the play's address and the variable.
     """
 
     def __init__(self, plan: Plan, store: Store, *, no_refresh: bool = False) -> None:
         self.plan, self._store = plan, store
         self.has_acted = False
+        self.answers: dict[tuple[str, str], object] = {}
         self._first_check = FirstCheck(plan, no_refresh=no_refresh)
         self._approvals = Approvals(plan)
         self.changes: Counter[Change] = Counter()
@@ -94,6 +96,11 @@ class Applier(Observer):
         """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
         del iterator
         return self._first_check.rounds(task, rounds) or self.unplanned.rounds(task, rounds)
+
+    def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
+        """Remember the answer, for the handlers of a prune."""
+        answer = self.answers[play.address, str(entry["name"])] = ask()
+        return answer
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
         """Compare the hosts with the plan, if this is their first batch."""
@@ -205,7 +212,11 @@ class Applier(Observer):
     def keeps_old_resources(self, host: str, code: int) -> bool:
         """Whether `create_before_destroy` must not remove anything on `host`, after tasks that ended with `code`."""
         has_failed = self.replacing is not None and host in self.replacing.failed_hosts
-        return bool(code) or has_failed or any(step.verdict is Verdict.CHANGE for step in self.not_applied(host))
+        return bool(code) or has_failed or self.has_missed_changes(host)
+
+    def has_missed_changes(self, host: str) -> bool:
+        """Whether the plan has a change for `host` that the apply has not made."""
+        return any(step.verdict is Verdict.CHANGE for step in self.not_applied(host))
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not reach."""

@@ -17,13 +17,12 @@ from pyplay.planning.apply.applier import Applier
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.with_ledger import record_apply
 from pyplay.planning.model.steps import HostStatus, Plan
-from pyplay.planning.record.pending_handlers import write_pending
+from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
 from pyplay.planning.remove.pruning import prune, restricting_option
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.report.shown import one_line
-from pyplay.resume.pending_handlers import PendingHandlers
 from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:
@@ -65,7 +64,9 @@ def apply_plan(
     with record_apply(project, plan, locks, fingerprint) as recording:
         mode = ApplyMode(plan, options, project.loader.tasks.values(), recording and recording.recorder.ledger_view)
         save = partial(write_pending, recording.ledger, recording.stack) if recording else None
-        pending = PendingHandlers(applier, plan.owed, save)
+        pending = PendingNotifications(applier, plan.owed, save)
+        if recording is not None:
+            recording.recorder.before_closing = pending.write
         try:
             try:
                 code = run_playbooks(
@@ -97,8 +98,9 @@ def apply_plan(
                 code = retire(
                     Remover(project, console, recording.ledger), applier, recording.stack, recording.run, code=code
                 )
+            unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
             code = prune(
-                project, console, recording.ledger, plan.orphans, stack=recording.stack, run=recording.run, code=code
+                project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
             )
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 

@@ -19,6 +19,7 @@ from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, plann
 from pyplay.planning.record.hosts import hosts_of, settle_intents
 from pyplay.planning.record.opening import locks_of, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
+from pyplay.planning.record.same_key import check_key
 from pyplay.report.shown import printable
 from pyplay.source.user import who_am_i
 
@@ -41,9 +42,10 @@ class EarlyLocks(ExitStack):
         self.locks: Locks | None = None
 
     def take(self, project: Project) -> None:
-        """Lock the hosts of the project's plays until the `with` block ends. Raises LockedError."""
+        """Lock the hosts of the project's plays until the `with` block ends. Raises LedgerError."""
         if uses_ledger(project):
             ledger = self.enter_context(closing(open_ledger(project)))
+            check_key(ledger)
             self.locks = self.enter_context(locks_of(project, ledger, f"{self._operation} {stack_of(project)}"))
             self.locks.take([scope_lock(host) for host in hosts_of(project)])
 
@@ -51,8 +53,8 @@ class EarlyLocks(ExitStack):
 class ApplyRecording(Recording):
     """The ledger's record of an apply. Unlike a plain run, an apply holds `locks` and writes intents."""
 
-    def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, owner: str) -> None:
-        super().__init__(project, ledger, stack, "apply", locks, owner=owner)
+    def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
+        super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks, self._fingerprint = locks, ""
 
     def claim_plan(self, fingerprint: str) -> None:
@@ -101,7 +103,7 @@ def record_apply(
         _refuse_stale(reasons, "nothing was applied")
         owner = plan.ledger.project if plan.ledger else project_of(project)
         join_stack(project, ledger, stack, owner)
-        recording = ApplyRecording(project, ledger, stack, held_locks, owner)
+        recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
         recording.begin()
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)

@@ -23,7 +23,7 @@ from pyplay.source.shapes import is_map
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-FORMAT, FORMAT_VERSION = "pyplay-plan", 1
+FORMAT, FORMAT_VERSION = "pyplay-plan", 2
 MANIFEST, SIGNATURE = "manifest.json", "signature"
 UPGRADE = "upgrade pyplay, or make a new plan"
 
@@ -116,7 +116,7 @@ def _key_for(path: str, fields: Any, key: Key | None) -> Key:
     if not is_map(fields) or fields.get("format") != FORMAT:
         raise plan_file_error(path, "is not a plan file")
     made_by, layout = fields.get("pyplay_version"), fields.get("format_version")
-    if layout != FORMAT_VERSION:
+    if layout not in range(1, FORMAT_VERSION + 1):
         problem = f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, which this release cannot read"
         raise plan_file_error(path, problem, UPGRADE)
     if key is None or fields.get("key") != key.fingerprint:

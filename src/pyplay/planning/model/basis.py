@@ -15,7 +15,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
-from pyplay.ledger.drift import cause_of
+from pyplay.ledger.drift import cause_of, is_put_back
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.reports import key_of
@@ -86,7 +86,8 @@ def compare_with_ledger(
                     digests[id(call)] = ledger.codec.arguments_digest(portable_arguments(call.args), call.secret)
                 entry, arguments = recorded[key] = recorded.get(key) or _with_arguments(entries.get(key))
                 same = digests[id(call)] in arguments
-                causes[host, position][id(resource)] = cause_of(entry, resource, same_arguments=same)
+                if entry is None or not is_put_back(entry, resource.before, entries, ledger.arguments):
+                    causes[host, position][id(resource)] = cause_of(entry, resource, same_arguments=same)
     return _with_causes(plan, causes), versions
 
 

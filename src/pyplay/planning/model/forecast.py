@@ -65,6 +65,7 @@ class Forecast:
         self._kinds: dict[str, str] = {}
         self._changed: dict[tuple[str, ResourceId], tuple[str, Resource]] = {}
         self._removed: set[str] = set()  # the paths that were removed, even if they have been created again
+        self._removed_lines: set[tuple[str, Any]] = set()  # the file and digest of each part that is removed
         self._written: dict[str, str] = {}  # trees end with a slash
         self._written_below: dict[str, str] = {}
 
@@ -80,6 +81,10 @@ class Forecast:
             self._kinds[resource.id.kind] = task
             if resource.id.kind == "path" and resource.after is None and resource.before is not None:
                 self._removed.add(resource.id.identity)
+            elif resource.id.kind == "part" and resource.before is not None and resource.after is None:
+                self._removed_lines.add(_lines_of(resource))
+            elif resource.id.kind == "part" and resource.after is not None:
+                self._removed_lines.discard((_lines_of(resource)[0], resource.after.get("content")))
         for path in (*effect.paths, *(path for resource in effect.resources for path in resource.writes)):
             self._written[path] = task
             self._written_below.update(dict.fromkeys(_directories_above(path), task))
@@ -132,6 +137,10 @@ class Forecast:
             return False
         return self._written_below.get(needed.identity + "/", earlier[0]) == earlier[0]
 
+    def removes_lines(self, part: Resource) -> bool:
+        """Whether an earlier task is predicted to remove the lines that `part` has now, under whatever identity."""
+        return part.id.kind == "part" and _lines_of(part) in self._removed_lines
+
     def removes_path(self, path: str) -> bool:
         """Whether earlier tasks are predicted to remove `path` or a directory above it, and not to create it again."""
         if ("", ResourceId("path", path)) in self._changed:
@@ -165,6 +174,10 @@ class Forecast:
                         posixpath.normpath(posixpath.join(part, "..", target) + path[len(part) :])[:_PATH_MAX]
                     )
         return predicted
+
+
+def _lines_of(part: Resource) -> tuple[str, Any]:
+    return part.id.identity.partition("#")[0], (part.before or {}).get("content")
 
 
 def _directories_above(path: str) -> Iterator[str]:

@@ -67,6 +67,10 @@ class Removal:
         after: The recorded lifecycle actions that run after the removal.
         diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
         contents: For a directory that goes with its data, what it held when the removal was shown.
+        evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
+        handlers: For each handler that the removal notifies: the host, the play's address, and the notification.
+        unnotified: The notifications of the resource's tasks that the removal does not send.
+        revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
     """
 
     entry: Entry
@@ -85,6 +89,10 @@ class Removal:
     after: tuple[Mapping[str, Any], ...] = ()
     diff: Mapping[str, Any] | None = None
     contents: Mapping[str, Any] | None = None
+    evidence: str = ""
+    handlers: tuple[tuple[str, str, str], ...] = ()
+    unnotified: tuple[str, ...] = ()
+    revoked: tuple[str, ...] = ()
 
     @property
     def key(self) -> Key:

@@ -35,7 +35,9 @@ def claimant_of(stack: str, host: str, step: Step) -> tuple[str, str, str, str]:
     return stack, host, step.address, step.key
 
 
-def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: bool = True) -> Iterator[Report]:
+def reports_of(
+    stack: str, host: str, step: Step, codec: Codec, *, sources: str = "", with_blobs: bool = True
+) -> Iterator[Report]:
     """Yield a report for each resource that `step` manages. A call that failed reports only what it changed."""
     for call in step.calls:
         managed = [item for item in call.resources if item.change is not Change.READ]
@@ -56,6 +58,7 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
             if resource.changes or not call.failed:
                 fields = {
                     "arguments": digest,
+                    "sources": sources,
                     "receipt": "" if resource.implied else receipt,
                     "present": resource.after is not None,
                     "watched": _not_ignored(
@@ -71,10 +74,10 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                 )
 
 
-def planned_reports(basis: Basis, host: str, step: Step, codec: Codec) -> Iterator[Report]:
+def planned_reports(basis: Basis, host: str, step: Step, codec: Codec, sources: str = "") -> Iterator[Report]:
     """Yield the reports of a plan's `step`, bound to the machine that answered while the plan was made."""
     binding = basis.machines.get(step.scope or host, {}).get("binding", "")
-    for report in reports_of(basis.stack, host, step, codec):
+    for report in reports_of(basis.stack, host, step, codec, sources=sources):
         yield replace(report, claim=replace(report.claim, binding=binding))
 
 
@@ -106,6 +109,8 @@ def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, A
         address=step.address,
         item=step.key,
         name=step.name,
+        title=step.title,
+        notify=step.notify,
         action=step.action,
         module=call.module,
         machine=step.scope or host,

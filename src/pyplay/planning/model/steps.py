@@ -65,7 +65,7 @@ class Step:
         key: The `[key]` suffix that the loop item adds to the address.
         item: The position of the item in the loop.
         name: The task's name as written.
-        title: In a plan, the rendered name, if it differs from `name`.
+        title: The rendered name, if it differs from `name`.
         place: The task's file, line and column.
         action: The full name of the task's module.
         scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
@@ -97,6 +97,7 @@ class Step:
         result: The step's result, if it changes nothing and a later task uses the result. `apply --no-refresh`
             reuses it.
         unexpected_facts: The facts in `answer` or `result` that must not replace the user's variables.
+        notify: The handlers and topics that a change notifies. It is set only for the ledger.
     """
 
     address: str
@@ -133,6 +134,7 @@ class Step:
     secret: bool = False
     result: Mapping[str, Any] | None = None
     unexpected_facts: tuple[str, ...] = ()
+    notify: tuple[str, ...] = ()
 
     @property
     def resources(self) -> Iterator[Resource]:
@@ -202,6 +204,7 @@ class Basis:
         machines: The machine identity of each machine that the plan connected to; see `pyplay.ledger.machines`.
         void: The scopes whose entries may describe a different machine. `--prune` removes nothing from them.
         project: The project that the apply records as a user of `stack`; see `pyplay.ledger.projects`.
+        sources: The inventory sources that were read; see `pyplay.planning.record.sources`. None if not recorded.
     """
 
     lineage: str
@@ -211,6 +214,7 @@ class Basis:
     machines: Mapping[str, Mapping[str, Any]]
     void: tuple[str, ...] = ()
     project: str = ""
+    sources: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

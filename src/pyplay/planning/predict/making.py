@@ -17,10 +17,10 @@ from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.journal import Journal
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.with_ledger import plan_with_ledger
+from pyplay.planning.record.pending_handlers import PendingNotifications
 from pyplay.planning.render.document import document_of
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
-from pyplay.resume.pending_handlers import PendingHandlers
 from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:
@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.planning.model.steps import Plan
     from pyplay.planning.record.ledger_recorder import MachineTracker
+    from pyplay.planning.remove.trace import Trace
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -46,10 +47,12 @@ def _run_planning(
     playbooks: Sequence[LoadedPlaybook],
     ledger_tracker: MachineTracker | None,
     owed: Mapping[str, Any],
+    *,
+    trace: Trace | None = None,
 ) -> Plan:
     """Run the playbooks in planning mode. `owed` holds the handlers that earlier applies notified but did not run."""
     builder = PlanBuilder()
-    planner = Planner(builder)
+    planner = Planner(builder, trace)
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(Journal(file.name)) as journal:
         code = run_playbooks(
             project,
@@ -62,7 +65,7 @@ def _run_planning(
                 ledger_tracker and ledger_tracker.ledger_view,
                 only_shown=project.request.only_shown,
             ),
-            observer=PendingHandlers(planner, owed).as_observer(),
+            observer=PendingNotifications(planner, owed).as_observer(),
             observing=ledger_tracker.observing if ledger_tracker else nullcontext,
         )
         if code == INTERRUPTED:

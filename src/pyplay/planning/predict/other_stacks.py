@@ -7,8 +7,9 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.ledger.drift import checksums_by_stack
+from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.model import SECRET_TEXT
+from pyplay.ledger.resources.undo import PARTS
 from pyplay.planning.model.reports import key_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
@@ -72,23 +73,30 @@ class OtherStacks:
         }
 
     def warn_of_rivals(self) -> None:
-        """Warn about each task that overwrites a file that another stack writes, too."""
+        """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
         for step, entry in self._overwritten():
-            checksums = checksums_by_stack(entry, self._ledger.arguments)
+            contents = contents_by_stack(entry, self._ledger.arguments)
             # If both wrote the same content last time, they probably share a role that has changed since.
-            own = checksums.pop(self._stack, None)
-            for stack in (stack for stack, checksum in checksums.items() if checksum != own):
-                message = f"'{step.name}' overwrites a file to which {stack} writes other content"
-                hint = "the two undo each other's changes; let one playbook write the file"
+            own = contents.pop(self._stack, None)
+            for stack in (stack for stack, content in contents.items() if content != own):
+                what = "a file" if entry.key.kind == "path" else "a part of a file"
+                message = f"'{step.name}' overwrites {what} to which {stack} writes other content"
+                hint = "the two undo each other's changes; let one playbook write it"
                 self._warn("file-of-two-stacks", message, hint)
 
     def _overwritten(self) -> Iterator[tuple[Step, Entry]]:
         steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
         for name, host in self._plan.hosts.items():
             for step in host.steps:
-                for each in (each for call in step.calls if "checksum" in call.args for each in call.resources):
-                    if each.before and each.after and each.before.get("content") != each.after.get("content"):
+                for call, each in ((sent, found) for sent in step.calls for found in sent.resources):
+                    is_rewritten = (
+                        each.before and each.after and each.before.get("content") != each.after.get("content")
+                    )
+                    if each.changes if each.id.kind in PARTS else "checksum" in call.args and is_rewritten:
                         steps[key_of(name, step, each)][id(step)] = step
-        for key, entry in (self._ledger.find(list(steps)) if steps else {}).items():
+        entries = self._ledger.find(list(steps)) if steps else {}
+        for scope in {key.scope for key in steps.keys() - entries.keys() if key.kind in PARTS}:  # it may be encrypted
+            entries |= {key: entry for key, entry in self._ledger.entries(scope).items() if key in steps}
+        for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):
                 yield from ((step, entry) for step in steps[key].values())

@@ -18,6 +18,7 @@ from pyplay.inventory.patterns import select_names
 from pyplay.planning.model.steps import WHOLE_TASK, HostStatus, Step, Verdict
 from pyplay.planning.predict.uncertainty import Uncertainties
 from pyplay.planning.record.attachments import steps_of
+from pyplay.planning.remove.trace import Evaluation, Trace
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Play, Task, TaskKind
 from pyplay.startup.dataclass import replace
@@ -35,10 +36,10 @@ _UNCERTAIN_VERDICTS = (Verdict.UNDECIDED, Verdict.CONTINGENT)
 
 
 class Planner(Observer):
-    """Observes the planning run, and adds its steps to `builder`."""
+    """Observes the planning run, and adds its steps to `builder`, and what it evaluates to `trace`."""
 
-    def __init__(self, builder: PlanBuilder) -> None:
-        self._builder = builder
+    def __init__(self, builder: PlanBuilder, trace: Trace | None = None) -> None:
+        self._builder, self._trace = builder, trace
         self._uncertainties = Uncertainties()
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
         self._unknown_inventory = (
@@ -100,7 +101,12 @@ class Planner(Observer):
         for host, uncertainty in uncertainties.items():
             if uncertainty is not None:
                 self._defer(iterator, task, host, uncertainty)
+            elif self._trace is not None and str(task.args.get("_raw_params")).startswith("end_"):
+                self._trace.add(host, Evaluation(task), self._unread_file(host))
         return [host for host, uncertainty in uncertainties.items() if uncertainty is None]
+
+    def _unread_file(self, host: str) -> str:
+        return self._batch.vars_files.unread(host) if self._batch and self._batch.vars_files else ""
 
     def _defer(self, iterator: PlayIterator, task: Task, host: str, uncertainty: Uncertainty) -> None:
         """Add an undecided step for `task`. If the task could end the play, mark the rest of the play as uncertain."""
@@ -127,6 +133,8 @@ class Planner(Observer):
         """Add a result's steps to the plan. If a step is uncertain, mark the dependent tasks as uncertain, too."""
         host, state = result.host, iterator.state(result.host)
         self._uncertainties.clear_handler(host, state)
+        if self._trace is not None:
+            self._trace.add_result(task, result, self._unread_file(host))
         if result.name and task.name and result.name != task.name:
             self._titles[host][str.__str__(task.label)] = str.__str__(task.titled(result.name))
         elif host in self._titles:  # the same name may have been rendered earlier, in another include

@@ -110,7 +110,11 @@ def recreated(resources: Iterable[Resource], forecast: Forecast) -> tuple[Resour
         if each.change in (Change.NONE, Change.UPDATE)
         and each.after is not None
         and not each.endpoint
-        and (forecast.removes_path(each.id.identity) if each.id.kind == "path" else forecast.removes(each.id))
+        and (
+            forecast.removes_path(each.id.identity)
+            if each.id.kind == "path"
+            else forecast.removes(each.id) or forecast.removes_lines(each)
+        )
     )
 
 

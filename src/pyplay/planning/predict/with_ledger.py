@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import closing
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.planning.model.basis import compare_with_ledger
@@ -15,7 +15,9 @@ from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.pending_handlers import read_pending
 from pyplay.planning.record.protection import check_tasks, refuse
+from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.pruning import check_options, with_removals
+from pyplay.planning.remove.trace import Trace
 from pyplay.report.shown import one_line
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
@@ -24,16 +26,30 @@ with late_modules("pyplay.planning.remove.replacements.requests"):  # only for -
     from pyplay.planning.remove.replacements import requests
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Mapping
 
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
 
+class RunPlanning(Protocol):
+    """Runs the playbooks in planning mode."""
+
+    def __call__(
+        self, ledger_tracker: MachineTracker | None, owed: Mapping[str, Any], *, trace: Trace | None = None
+    ) -> Plan:
+        """Return the plan.
+
+        `ledger_tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `owed` holds
+        the handlers that earlier applies have left pending.
+        """
+        ...
+
+
 def plan_with_ledger(
     project: Project,
     console: Console,
-    run_planning: Callable[[MachineTracker | None, Mapping[str, Any]], Plan],
+    run_planning: RunPlanning,
 ) -> Plan:
     """Call `run_planning` to make a plan. If the ledger is enabled, complete the plan from it. No lock is taken.
 
@@ -42,9 +58,6 @@ def plan_with_ledger(
     - the cause of each change;
     - the replacements, and the orphans (resources that no task manages any more);
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
-
-    `run_planning` receives a tracker for the machines that it contacts, and the handlers that earlier applies still
-    owe.
     """
     check_options(project)
     request = project.request
@@ -68,8 +81,9 @@ def plan_with_ledger(
             console.write_note(
                 one_line(f"The workspace {ledger.workspace} does not exist yet; an apply creates it.") + "\n"
             )
-        owed = read_pending(ledger, stack)
-        plan, contacted, recorded = run_planning(ledger_tracker, owed), ledger_tracker.machines, known_machines(ledger)
+        owed, trace = read_pending(ledger, stack), Trace(project.store)
+        plan = run_planning(ledger_tracker, owed, trace=trace if ledger.scopes(stack) else None)
+        contacted, recorded = ledger_tracker.machines, known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
@@ -77,9 +91,9 @@ def plan_with_ledger(
         others.warn_of_rivals()
         plan = others.without_their_secrets()
         identity = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": owner}
-        basis = Basis(versions=versions, machines=contacted, void=void, **identity)
+        basis = Basis(versions=versions, machines=contacted, void=void, sources=sources_of(project), **identity)
         refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
-        plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis)
+        plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
     for warning in requests.unmet_requests(plan, requested) if requested else ():
         project.warn(warning)
     return plan

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.machines import recording_batch
-from pyplay.planning.model.reports import reports_of
 from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.guard import refuse_ahead
@@ -49,6 +48,6 @@ def announce(ledger_view: LedgerView, host: str, step: Step) -> Awaitable[None]:
     # After a crash, the controller may never have heard of this machine.
     for seen in ledger_view.unreported.get(machine, ()):
         update(ledger, lambda seen=seen: recording_batch(ledger, {machine: seen}, replaces=False))
-    reports = list(reports_of(ledger_view.stack, host, step, ledger.codec))
+    reports = ledger_view.reports_of(host, step)
     ledger_view.intent_scopes.setdefault((host, step.address), set()).update(report.key.scope for report in reports)
     return ledger_view.intent_writer.add(reports)

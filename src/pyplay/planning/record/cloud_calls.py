@@ -7,11 +7,13 @@ search finds. A resource counts as created only if that search has found nothing
 
 from __future__ import annotations
 
+import hashlib
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.ledger.resources.cloud import ById, texts_at, value_at
 from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.ledger.resources.entries import BadEntryError, resources_of
+from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.record.protocol import CANDIDATES, CERTAIN, IDS
 from pyplay.source.shapes import is_list
@@ -79,7 +81,22 @@ class CloudCall:
             if self._table.result and not predicted.result.get("changed"):
                 return predicted
         finding = await self._carry_out(predicted)
+        if (
+            any(each.changes and each.after is not None for each in finding.resources)
+            and self._table.place
+            and (place := await self.place())
+        ):
+            resources = (replace(each, kept={**each.kept, PLACE: place}) for each in finding.resources)
+            finding = replace(finding, resources=tuple(resources))
         return replace(finding, machine=finding.machine or predicted.machine)
+
+    async def place(self) -> str:
+        """Return a digest of the account and region to which the call leads, or "" if the cloud does not tell."""
+        answers: list[list[str]] = []
+        for module, path in self._table.place.items():
+            result = (await self._send(module, self._table.connecting(self._args))).result
+            answers.append(sorted(set(texts_at(result, path))))
+        return hashlib.sha256(ascii(answers).encode()).hexdigest()[:16] if all(answers) else ""
 
     async def _run_untracked(self, failed: Finding) -> Finding:
         finding = await self._send(self._module, self._args, real=True)

@@ -97,6 +97,19 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
     )
 
 
+async def place_of(remote: Remote, name: str, args: Mapping[str, Any]) -> str | None:
+    """Return `CloudCall.place` for a call of the module `name`, or None if its declaration knows no places."""
+    declaration = None if traits_of(name).name else cast("TaskRemote", remote).declaration(name)
+    if declaration is None or not declaration.by_id or not declaration.by_id.get("place"):
+        return None
+    from pyplay.planning.record.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
+
+    def send(name: str, args: Mapping[str, Any], *, real: bool = False) -> Awaitable[Finding]:
+        return _examine(remote, name, args, Terms(), check_mode=not real)
+
+    return await CloudCall(send, name, declaration, args).place()
+
+
 async def _examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **call_options: Any) -> Finding:
     examiner = call_options["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **call_options)

@@ -19,6 +19,7 @@ from pyplay.planning.model.reports import planned_reports
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.editing import check_each_matches, matches
 from pyplay.planning.record.recorded_runs import Recording, join_stack
+from pyplay.planning.record.sources import sources_digest
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.startup.dataclass import replace
 
@@ -27,12 +28,13 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.store.sql import SqlLedger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project
 
 
 def import_existing(
-    project: Project, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
+    project: Project, ledger: SqlLedger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
 ) -> list[Entry]:
     """Record the existing resources of `plan` in the ledger, and return their entries.
 
@@ -75,8 +77,11 @@ def skipped_note(plan: Plan) -> str:
 
 
 def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Report]:
+    sources = sources_digest(basis.sources or ())
     for name, host in planned_hosts(plan):
-        for report in (each for step in host.steps for each in planned_reports(basis, name, step, ledger.codec)):
+        for report in (
+            each for step in host.steps for each in planned_reports(basis, name, step, ledger.codec, sources)
+        ):
             if report.resource.before is not None and report.claim.present and not report.claim.implied:
                 yield report
 

@@ -89,6 +89,7 @@ class LedgerRecorder(MachineTracker):
         changed: The number of resources that were changed.
         reported: The keys of all resources that were reported.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
+        before_closing: Called before intents are closed. Until then, they stand for their tasks' pending handlers.
         awaited: The claims for the changes that detached async jobs are expected to make, by resource key.
     """
 
@@ -118,6 +119,7 @@ class LedgerRecorder(MachineTracker):
         self.changed = 0
         self.reported: set[Key] = set()
         self.on_waking: Callable[[], None] = lambda: None
+        self.before_closing: Callable[[], None] = lambda: None
         self.awaited: dict[Key, Claim] = {}
 
     @cached_property
@@ -141,6 +143,8 @@ class LedgerRecorder(MachineTracker):
                 self._expect_jobs(notes.intent_scopes)
         for report in notes.reports:
             self._queue_report(report)
+        if result.notify and not result.failed and notes.intent_scopes:
+            return  # the engine has yet to notify the handlers
         if (
             len(self._pending_reports) >= _MAX_PENDING_REPORTS
             or time.monotonic() - self._last_write > _MAX_WRITE_DELAY
@@ -225,6 +229,7 @@ class LedgerRecorder(MachineTracker):
         if reports:
             self._writer.write(reports)
         if self._intent_scopes:
+            self.before_closing()
             update(self._ledger, self._closing_batch)
             self._ended, self._intent_scopes, self._finished_jobs, self._disconnected = {}, set(), set(), set()
         self._last_write = time.monotonic()

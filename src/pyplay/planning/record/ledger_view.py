@@ -55,12 +55,14 @@ class LedgerView:
     """Compares the tasks of `stack` with the ledger. The controller creates this object, and every worker gets a copy.
 
     `records` is true if the run writes to the ledger, and false during planning. If `trusts` is set, a plan may rely on
-    the ledger instead of asking the host (`--no-refresh`).
+    the ledger instead of asking the host (`--no-refresh`). `sources` becomes the `Claim.sources` of what it reports.
     """
 
-    def __init__(self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False, run: str = "") -> None:
+    def __init__(
+        self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False, run: str = "", sources: str = ""
+    ) -> None:
         self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
-        self.run = run
+        self.run, self.sources = run, sources
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
         self._receipts: dict[str, set[str]] = {}  # the receipts, by machine
         self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed
@@ -169,7 +171,7 @@ class LedgerView:
         new_reports: list[Report] = []
         for step in steps if self.records else ():
             if not self.is_recorded(host, step):
-                of_step = list(reports.reports_of(self.stack, host, step, self.ledger.codec))
+                of_step = self.reports_of(host, step)
                 self._reported.update(hash(report.key) for report in of_step)
                 new_reports += of_step
         names = (*contacted, *(step.scope or host for step in steps))
@@ -183,11 +185,17 @@ class LedgerView:
         notes = LedgerNotes(tuple(new_reports), tuple(machines), tuple(scopes), bool(lost))
         return notes if new_reports or machines or scopes else None
 
+    def reports_of(self, host: str, step: Step) -> list[Report]:
+        """Return what `step` reports to the ledger."""
+        return list(reports.reports_of(self.stack, host, step, self.ledger.codec, sources=self.sources))
+
     def is_recorded(self, host: str, step: Step) -> bool:
         """Whether `step` changes nothing, and the ledger already holds everything that it reports."""
         if (step.scope or host) in self._replaced or any(resource.changes for resource in step.resources):
             return False
-        for report in reports.reports_of(self.stack, host, step, self.ledger.codec, with_blobs=False):
+        for report in reports.reports_of(
+            self.stack, host, step, self.ledger.codec, sources=self.sources, with_blobs=False
+        ):
             key = hash(report.key)
             fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
             if _fingerprint(report.claim, report.resource.after) not in fingerprints:
@@ -263,7 +271,17 @@ def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
     state = None if attributes is None else [attributes.get(name) for name in claim.watched]
     fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
     rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
-    return hash((claim.claimant, claim.receipt, fields, dumps([state, claim.route, rules])))
+    return hash(
+        (
+            claim.claimant,
+            claim.receipt,
+            claim.title,
+            claim.notify,
+            claim.sources,
+            fields,
+            dumps([state, claim.route, rules]),
+        )
+    )
 
 
 def _unchanged_resource(entry: Entry) -> Resource:

@@ -5,21 +5,62 @@ The ledger stores them for each *stack*, which is its name for one playbook.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import update
-from pyplay.resume.pending_handlers import name_digest
+from pyplay.playbook.addresses import stable_address
+from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from pyplay.engine.batch import Batch
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.playbook.model import Task
 
 PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
 
-It maps the digest of each handler's name to the digest of the notifying task's address.
+It maps the digest of each handler's name to the digest of the notifying task's address. Where the handlers were not
+known, as after a crash, the key is `notify:` and the name that the task notifies.
 """
+_NOTIFY = "notify:"
+
+
+class PendingNotifications(PendingHandlers):
+    """Pending handlers, some of which are known only by the name that was notified."""
+
+    _batch: Batch
+
+    def batch_made(self, batch: object) -> None:
+        """Remember the batch, which knows its handlers."""
+        self._batch = cast("Batch", batch)
+        self._observer.batch_made(batch)
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
+    ) -> None:
+        """Replace the names that the play knows by their handlers, and notify those that are due."""
+        for host in filter(self._carried_over.get, hosts):
+            for key in [key for key in self._carried_over[host] if key.startswith(_NOTIFY)]:
+                if found := self._batch.handlers.find(key.removeprefix(_NOTIFY)):
+                    notifier = self._carried_over[host].pop(key)
+                    del self._pending[host][key]
+                    self.carry_over(host, dict.fromkeys(map(handler_key, found), notifier))
+        super().meta_reached(iterator, task, hosts, handlers)
+
+
+def notifications(names: Iterable[str], address: str = "") -> dict[str, str]:
+    """Return the pending handlers for the `names` that the task at `address` has notified."""
+    return dict.fromkeys((_NOTIFY + name for name in names), name_digest(stable_address(address)))
+
+
+def add_pending(ledger: Ledger, stack: str, added: Mapping[str, Mapping[str, str]]) -> None:
+    """Add to the pending handlers of `stack`. Raises LedgerError."""
+    earlier = read_pending(ledger, stack) if added else {}
+    write_pending(ledger, stack, {host: {**added[host], **earlier.get(host, {})} for host in added})
 
 
 def read_pending(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:

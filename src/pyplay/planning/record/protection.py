@@ -116,7 +116,7 @@ def check_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], co
     verbs = {Disposition.REMOVE: "remove", Disposition.RESTORE: "revert", Disposition.FORGET: "forget"}
     for removal in removals:
         spared = any(claim.lifecycle.get("destroy") is False for claim in removal.claims)
-        if removal.fate in verbs and not spared:
+        if removal.fate in verbs and not spared and not removal.revoked:
             whole = removal.fate is Disposition.REMOVE and removal.rule.data
             yield from protections.against(removal.key, f"{command} would {verbs[removal.fate]}", whole=whole)
 

@@ -9,8 +9,10 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import Severity
 from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import RUN, new_run
+from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.projects import record_project
@@ -19,6 +21,8 @@ from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of
+from pyplay.planning.record.same_key import key_problem, record_key
+from pyplay.planning.record.sources import record_sources, sources_digest, sources_of
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
 from pyplay.run.runs import run_playbooks
@@ -30,6 +34,8 @@ if TYPE_CHECKING:
     from pyplay.engine.context import Observer
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.executor.zygote import Zygote
+    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.planning.model.steps import Basis
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -37,8 +43,8 @@ if TYPE_CHECKING:
 class Recording:
     """The ledger's record of one run.
 
-    `run` is the run's name. `recorder` observes the engine and records the results. `owner` is the project of a
-    saved plan, which may be applied in another directory.
+    `run` is the run's name. `recorder` observes the engine and records the results. `basis` is that of a saved
+    plan, which may be applied in another directory.
     """
 
     def __init__(
@@ -49,14 +55,16 @@ class Recording:
         operation: str,
         locks: Locks | None = None,
         *,
-        owner: str = "",
+        basis: Basis | None = None,
     ) -> None:
         ledger.codec.digest(None, secret=True)  # fail on an unavailable key before a host is changed
+        owner = basis.project if basis else ""
+        self._sources = sources_of(project) if basis is None or basis.sources is None else basis.sources
         origin = origin_of_run(project.settings, project.request)
         self._document = new_run(stack, operation, project.run_id, **origin | ({"project": owner} if owner else {}))
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
         self.recorder = LedgerRecorder(
-            LedgerView(ledger, stack, records=True, run=self.run),
+            LedgerView(ledger, stack, records=True, run=self.run, sources=sources_digest(self._sources)),
             ledger,
             self.run,
             project.warn,
@@ -66,6 +74,7 @@ class Recording:
     def begin(self) -> None:
         """Record that the run has begun."""
         self.ledger.write(Transaction(put=[self._document]))
+        record_sources(self.ledger, self._sources)
 
     def end(self) -> None:
         """Record the end time of the run, and which resources it saw and changed."""
@@ -74,11 +83,21 @@ class Recording:
         self.ledger.write(Transaction(put=[replace(document, body={**(document.body or {}), **ending})]))
 
 
-def join_stack(project: Project, ledger: Ledger, stack: str, owner: str) -> None:
-    """Record that the project `owner` uses `stack`. Raises LedgerError if the stack is another project's."""
+def join_stack(project: Project, ledger: SqlLedger, stack: str, owner: str, *, is_plain: bool = False) -> None:
+    """Record that the project `owner` uses `stack`.
+
+    Raises LedgerError if the stack is another project's, or if the ledger has another key. A plain run is
+    only warned of that, because playbooks must work without the ledger.
+    """
     check_stack(project, ledger, stack, owner)
+    if (problem := key_problem(ledger)) and not is_plain:
+        raise LedgerError([problem])
+    if problem:
+        project.warn(replace(problem, severity=Severity.WARNING))
     is_new = is_new_workspace(ledger)
     record_project(ledger, stack, owner)
+    if not problem:
+        record_key(ledger)
     if is_new:
         write_err(one_line(f"Created the workspace {ledger.workspace}; `pyplay workspace list` shows all.") + "\n")
 
@@ -104,7 +123,7 @@ def run_recorded(
     """
     with closing(open_ledger(project)) as ledger:
         stack = stack_of(project)
-        join_stack(project, ledger, stack, project_of(project))
+        join_stack(project, ledger, stack, project_of(project), is_plain=True)
         settle_intents(project, ledger)
         recording = Recording(project, ledger, stack, "run")
         mode = partial(plain_mode, recording.recorder.ledger_view)

@@ -8,6 +8,7 @@ which those resources are recorded.
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, TypeAlias
 
@@ -22,15 +23,19 @@ from pyplay.planning.record.claiming import Claimant, may_destroy
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.planning.record.protocol import CANDIDATES, IDS
 from pyplay.planning.record.secrecy import Secrecy, holds_secret
+from pyplay.planning.record.traits import never_changed
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
+from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
+from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, Result, SendCall
 from pyplay.tasks.task_run import NO_GATE, TaskHooks, TaskRun
+from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -160,6 +165,7 @@ class ItemRecorder:
             fields["secret"] = True  # skips the search for secrets
         elif self.ledger_view is not None and any(call.resources for call in fields["calls"]):
             fields["secret"] = holds_secret([task.address, task.label, key, route], item.base.environment.secrets)
+            fields |= self._title_and_notifications()
         return Step(
             arguments=to_stored(item.arguments),
             route=route,
@@ -181,6 +187,23 @@ class ItemRecorder:
             tainted=self.tainted,
             **fields,
         )
+
+    def _title_and_notifications(self) -> dict[str, Any]:
+        """Return the step's `title` and `notify`, as far as they can be rendered and are no secret."""
+        item, task = self.item, self.item.task
+        fields: dict[str, Any] = {}
+        if is_template(task.name) and not item.outcome.private:
+            with suppress(AuthorError, BlockingLookup):
+                fields["title"] = task.titled(str(without_blocking(item.base.resolve, task.name, repeatable=False)))
+        if task.notify and not never_changed(task):
+            with suppress(AuthorError, BlockingLookup):
+                fields["notify"] = without_blocking(notifications_of, item.templar(), task, repeatable=False)
+        if not fields or holds_secret(list(fields.values()), item.base.environment.secrets):
+            return {}
+        return {
+            "title": str.__str__(fields.get("title", "")),
+            "notify": tuple(map(str.__str__, fields.get("notify", ()))),
+        }
 
     def predicted_step(self, call: RemoteCall, probe: Finding) -> Step:
         """Return the step that is predicted by `probe`, the outcome of `call` in check mode."""

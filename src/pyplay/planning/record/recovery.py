@@ -16,6 +16,7 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
 from pyplay.planning.record.direct_calls import call_hosts
+from pyplay.planning.record.pending_handlers import add_pending, notifications
 from pyplay.planning.record.state_reader import MachineState, StateReader
 
 if TYPE_CHECKING:
@@ -61,4 +62,6 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
     for machine, answer in call_hosts(project, direct_calls, connection_vars=connection_vars).items():
         for scope, names in runs[machine].items():
             if isinstance(answer, MachineState):
+                for claim in intents.notifying_claims(ledger, scope, answer.observed, names):
+                    add_pending(ledger, claim.stack, {claim.host: notifications(claim.notify, claim.address)})
                 intents.settle(ledger, scope, answer.observed, names)

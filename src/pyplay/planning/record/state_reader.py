@@ -9,6 +9,7 @@ claims of one playbook, and a *scope* is the machine or endpoint that a resource
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
@@ -18,12 +19,14 @@ from pyplay.ledger import intents
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.drift import ON_REQUEST, checksums_by_stack, drifted_attributes
+from pyplay.ledger.drift import ON_REQUEST, contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.model import Key
 from pyplay.ledger.observed_options import is_observed
+from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.observation import request
-from pyplay.planning.record.examine import Terms, examine
+from pyplay.planning.record.examine import Terms, examine, place_of
+from pyplay.planning.record.protocol import IDS
 from pyplay.playbook.action_table import DATA
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list
@@ -113,6 +116,9 @@ class StateReader:
                 probes: _Probes = {}
                 await self._observe(connect, claims, probes, answer)
                 for key in () if self.of_intents else claims:
+                    if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
+                        answer.observed[key] = None
+                        continue
                     await self._repeat_calls(connect, entries[key], probes, answer)
             except BecomeError as error:
                 if not error.no_such_user:
@@ -160,6 +166,18 @@ class StateReader:
         for key, claim in claims.items():
             if key not in answer.observed:
                 _add_probe_result(key, await self._probe_once(connect, claim, probes), answer)
+                if answer.observed.get(key, ()) is None and await self._was_made_elsewhere(connect, key, claim):
+                    del answer.observed[key]
+                    answer.unprobed[key] = "it was made in another account or region"
+
+    async def _was_made_elsewhere(self, connect: Connect, key: Key, claim: Claim) -> bool:
+        """Whether the call of `claim` now leads to another part of its cloud than when it made the resource."""
+        entry, args = self.ledger.find([key]).get(key), self.ledger.arguments(claim.arguments)
+        if entry is None or args is None or IDS not in args:
+            return False
+        made_in = json.loads(self.ledger.content(entry.kept) or "{}").get(PLACE)
+        remote, args = connect.again(claim.route, args, check_mode=True)
+        return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 
     async def _repeat_calls(self, connect: Connect, entry: Entry, probes: _Probes, answer: MachineState) -> None:
         """Look for what the tasks of `entry` would repair although its attributes are as they were applied."""
@@ -180,9 +198,9 @@ class StateReader:
                     answer.observed[key] = entry.attributes
             return
         if len({claim.stack for claim in entry.claims}) > 1:
-            checksums = checksums_by_stack(entry, self.ledger.arguments)
-            if len(set(checksums.values())) > 1:
-                answer.unprobed[key] = f"{' and '.join(sorted(checksums))} last wrote different content to it"
+            contents = contents_by_stack(entry, self.ledger.arguments)
+            if len(set(contents.values())) > 1:
+                answer.unprobed[key] = f"{' and '.join(sorted(contents))} last wrote different content to it"
         for claim, args in calls:
             ignored = claim.lifecycle.get("ignore_changes")
             if (

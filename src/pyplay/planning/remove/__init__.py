@@ -3,6 +3,6 @@
 A claim (see `planning.record`) *ends* when its task no longer manages the resource. A resource with no claims left is
 an *orphan*. A `Removal` has a *disposition*: the resource is removed, restored, forgotten or kept.
 
-`orphans` finds the ended claims, `dispositions` decides what happens to their resources, `order` sorts the removals,
-and `remover` carries them out.
+`orphans` gathers the evidence about claims, `evidence` decides which have ended,
+`dispositions` decides what happens to their resources, `order` sorts the removals, and `remover` carries them out.
 """

@@ -26,7 +26,7 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
     positions: dict[tuple[str, ...], list[int]] = {}
     for position, removal in enumerate(result):
         # Restoring a resource counts as an update, not a removal.
-        is_destroyed = removal.changes and not (undoing and removal.fate is Disposition.RESTORE)
+        is_destroyed = removal.changes and not removal.revoked and not (undoing and removal.fate is Disposition.RESTORE)
         for claim in removal.claims if is_destroyed else ():
             positions.setdefault(claim.claimant, []).append(position)
             if ON_DESTROY in claim.lifecycle and not claim.implied:

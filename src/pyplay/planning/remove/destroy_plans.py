@@ -12,6 +12,7 @@ from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.opening import open_ledger, project_of, stack_of
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.notifying import naming_handlers
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.reverting import carry_out_destroy, destroying, nothing_to_destroy
 from pyplay.planning.remove.stack_notes import stack_notes
@@ -42,7 +43,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
             machines={},
             project=project_of(project),
         )
-    orphans = Orphans(removals=tuple(with_actions(removals)), prunes=True, notes=notes)
+    orphans = Orphans(removals=tuple(with_actions(naming_handlers(removals))), prunes=True, notes=notes)
     return Plan(hosts={}, ledger=basis, orphans=orphans, destroys=True)
 
 

@@ -19,6 +19,7 @@ from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.ledger.resources.undo import PARTS, UndoRule
 from pyplay.planning.model.removals import NO_NEIGHBOURS, Disposition, Neighbours, Removal
 from pyplay.planning.remove.order import in_order, needs_of, users_of
+from pyplay.remote.module_utils.resources.survey import short_digest
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -268,9 +269,13 @@ class _ScopeDecider:
         needs = needs_of(user, (planned or self._entries[user]).needs)
         for claim in self._staying[user] if planned is None else ():
             needs.update(users_of(claim.route))
-        # A newer archive does not report the files that it has in common with the old one.
-        if planned is not None and user.kind in _TREES:
-            needs.update(name for path in planned.writes if path.endswith("/") for name in implied.take(path))
+        # A newer archive or tree does not claim the files that it has in common with the old one.
+        trees = [path for path in planned.writes if path.endswith("/")] if planned and user.kind in _TREES else []
+        if planned is not None and (members := set(planned.members.split())):
+            inside = (name for path in trees for name in implied.starting_with(path))
+            needs.update(name for name in inside if short_digest(name.identity) in members)
+        else:
+            needs.update(name for path in trees for name in implied.take(path))
         return sorted(
             name
             for name in needs & orphans.keys()

@@ -1,10 +1,7 @@
-"""Find the claims in the ledger that have ended, because no task of the plan manages their resource any more.
+"""Gather the evidence about the claims that a plan does not renew. `evidence.judge` decides which of them have ended.
 
 A *claim* is the ledger's record that a task manages a resource, and a *stack* is the set of claims of one playbook. A
 *step* is a plan's entry for one task or loop item. An *address* identifies a task across runs.
-
-Ending a claim can delete data, so this module errs on the side of caution. If a skipped or unpredictable task might
-still manage the resource, the claim is kept.
 """
 
 from __future__ import annotations
@@ -13,69 +10,110 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.resources.model import Change
-from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
+from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.planning.model.steps import HostPlan, Plan, Step
 from pyplay.planning.record.protection import RULE
+from pyplay.planning.record.sources import missing_sources
 from pyplay.planning.remove.dispositions import PlannedResources
+from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.uses import Uses
 from pyplay.playbook.action_table import TABLE, traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
+from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.source.booleans import read_boolean
 from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
+from pyplay.startup.late_modules import late_modules
+
+with late_modules("pyplay.planning.remove.open_tasks"):  # only needed if there may be orphans
+    from pyplay.planning.remove import open_tasks
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
+    from collections.abc import Collection, Iterable
 
     from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.planning.remove.open_tasks import Loaded, OpenTask, OpenTasks
+    from pyplay.planning.remove.remover import Remover
+    from pyplay.planning.remove.trace import Trace
 
-UNREAD_INCLUDE = "(include)"
-"""The pseudo-action of a skipped include whose tasks cannot be determined without running it."""
 _FILE_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
 _MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
+_Suspect = tuple[bool, str, str]  # whether it may be another task than the claim's, its name, and its gap
+_FUTURE_RUN = "~"  # sorts after the name of any run
 _MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
 class PlanCoverage:
-    """What a complete `plan` of `stack` has examined, and what it has not.
+    """What a complete `plan` of `stack` has evaluated, as `trace` records it, and what it has not."""
 
-    Attributes:
-        covers: Returns whether a claim's host would be in the plan if a play targeted it. `--limit` may exclude it.
-        idle: Returns steps for the tasks that the plan skipped on a host. Their claims are kept.
-        unprobed: Returns steps for the tasks that may run on a host, but that the plan did not probe there.
-        addresses: The addresses of all loaded tasks.
-        dormant: The addresses of tasks that a plan does not normally reach: handlers and tasks tagged `never`.
-        handler_actions: The modules that the playbook's handlers use.
-        replacing: The addresses of tasks that replace their resources. The old resource is removed even if another
-            task uses it, because that task runs before the removal.
-    """
+    def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace) -> None:
+        self.plan, self.stack, self.covers, self._remover, self._trace = plan, stack, remover.covers, remover, trace
+        self._missing_sources: dict[str, str] = {}  # by `Claim.sources`
+        self._open_tasks: dict[str, OpenTasks] = {}  # by the phrase about missing sources
+        self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
 
-    plan: Plan
-    stack: str
-    covers: Callable[[Claim], bool]
-    idle: Callable[[str], Iterable[Step]]
-    unprobed: Callable[[str], Iterable[Step]] = lambda _: ()
-    addresses: Collection[str] = ()
-    dormant: Collection[str] = ()
-    handler_actions: Collection[str] = ()
-    replacing: Collection[str] = ()
+    @cached_property
+    def loaded(self) -> Loaded:
+        """The tasks that the plan has loaded."""
+        return open_tasks.Loaded(self._remover.project)
+
+    @cached_property
+    def replacing(self) -> set[str]:
+        """The addresses of the tasks that replace their resources.
+
+        The old resource is removed even if another task uses it, because that task runs before the removal.
+        """
+        return {stable_address(task.address) for task in self.loaded.tasks if asks_for_replacement(task)}
+
+    def open_tasks(self, sources: str = "") -> OpenTasks:
+        """Return the tasks that are open as far as a claim with this `Claim.sources` is concerned."""
+        remover = self._remover
+        if sources not in self._missing_sources:
+            self._missing_sources[sources] = missing_sources(remover.project, remover.ledger, sources)
+        if (missing := self._missing_sources[sources]) not in self._open_tasks:
+            limit = "--limit leaves out some hosts" if remover.is_limited else ""
+            self._open_tasks[missing] = open_tasks.OpenTasks(
+                remover.project, self.plan, self._trace, self.loaded, limit=limit, sources=missing
+            )
+        return self._open_tasks[missing]
+
+    def reached(self, host: str) -> tuple[set[str], set[str]]:
+        """Return the stable addresses of the tasks that `host` has evaluated, and all addresses that it has entered."""
+        if host not in self._reached:
+            addresses = self._trace.by_host.get(host, {})
+            self._reached[host] = set(map(stable_address, addresses)), open_tasks.entered_by(addresses)
+        return self._reached[host]
+
+    @cached_property
+    def _evaluated_once(self) -> set[str]:
+        return {stable_address(each.task.address) for each in self._trace.evaluations if each.task.run_once}
+
+    def evidence(self, claim: Claim, gap: str) -> Evidence:
+        """Return what the plan knows about the task of `claim`. `gap` becomes `Evidence.gap`."""
+        (evaluated, entered), address = self.reached(claim.host), stable_address(claim.address)
+        include = self.loaded.include_of(claim.address)
+        if include is not None and include[1] not in entered:
+            address = include[0]
+            while address not in evaluated and (outer := self.loaded.include_of(address)):
+                address = outer[0]
+        plays = self.plan.hosts.get(claim.host, HostPlan()).plays
+        return Evidence(
+            gap=gap,
+            task_exists=address in self.loaded.addresses,
+            is_in_play=any(address.startswith(play + SEPARATOR) for play in plays),
+            is_evaluated=address in evaluated or address in self._evaluated_once,
+            has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a gap
+        )
 
 
 class ScopeView:
-    """Compares the planned steps of some hosts with the ledger's entries for one machine or remote service.
-
-    The attribute `undecided` collects the names of the tasks that made it impossible to tell whether a claim has ended.
-    """
+    """Compares the planned steps of some hosts with the ledger's entries for one machine or remote service."""
 
     def __init__(self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[Entry]) -> None:
-        self._coverage, self._entries = coverage, entries
-        self.undecided: set[str] = set()
-        self._uncertain: dict[str, list[Step]] = {}
-        self._suspects: dict[tuple[str, str, str], _Suspects] = {}  # by the host, address and action of a claim
+        self._coverage, self._entries, self.stack = coverage, entries, coverage.stack
+        self._suspects: dict[tuple[object, ...], _Suspects] = {}
         self._addresses: dict[str, set[str]] = {}  # by host
         self._protected_elsewhere: dict[tuple[Key, str, str], bool] = {}
         self._hosts = tuple(hosts)
@@ -89,7 +127,23 @@ class ScopeView:
             if (resource.endpoint or step.scope or host) == scope and resource.change is not Change.READ
         ]
         self._planned_claims = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
+        self._managed_ids = {resource.id for _, _, resource in self._managed}
         self._with_protect_rule = {resource.id for _, step, resource in self._managed if RULE in step.lifecycle}
+
+    def manages(self, entry: Entry) -> bool:
+        """Whether a step manages the resource of `entry`."""
+        return entry.key.id in self._managed_ids
+
+    def steps_for(self, entry: Entry) -> list[tuple[str, Step]]:
+        """Return the steps that manage the resource of `entry`, each with its host."""
+        return self._steps_by_resource.get(entry.key.id, [])
+
+    @cached_property
+    def _steps_by_resource(self) -> dict[ResourceId, list[tuple[str, Step]]]:
+        steps: defaultdict[ResourceId, list[tuple[str, Step]]] = defaultdict(list)
+        for host, step, resource in self._managed:
+            steps[resource.id].append((host, step))
+        return steps
 
     def has_ended_claims(self) -> bool:
         """Whether any claim in the scope has ended."""
@@ -100,7 +154,7 @@ class ScopeView:
         """The resources that the steps manage or rely on."""
         wanted, replacing = PlannedResources(), self._coverage.replacing
         uses = Uses(self._entries)
-        for step in (step for host in self._hosts for step in self._coverage.unprobed(host)):
+        for step in (task.step for host in self._hosts for task in self._coverage.open_tasks().stand_ins(host)):
             wanted.used.update(dict.fromkeys(uses.of(step, suffixes=True), step.name))
         for step in self._local_steps:
             wanted.used.update(dict.fromkeys(uses.of(step), step.name))
@@ -114,38 +168,44 @@ class ScopeView:
         return wanted
 
     def ends(self, entry: Entry, claim: Claim) -> bool:
-        """Whether `claim` has ended, because no task makes it any more.
+        """Whether `claim` has ended."""
+        judgement = self.judgement(entry, claim)
+        return judgement is not None and judgement.has_ended
+
+    def judgement(self, entry: Entry, claim: Claim) -> Judgement | None:
+        """Decide whether `claim` has ended. Return None if the plan renews it, or is not about it.
 
         A claim on a resource that only came along with others, such as a package's dependency, is reported as ended.
         `dispositions.py` then keeps the resource if one of the others stays. If only a sample of those is known, the
-        claim lasts as long as its task.
+        claim lasts as long as its task, because hosts report such a resource only once.
         """
         coverage, name = self._coverage, entry.key.id
         if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._planned_claims:
-            return False
+            return None
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
-            return False
+            return None
         if (
             claim.lifecycle.get(RULE)
             and name not in self._with_protect_rule
             and self._is_managed_elsewhere(entry, claim)
         ):
-            return False  # `prevent_destroy` stays in force after its task is deleted
+            return None  # `prevent_destroy` stays in force after its task is deleted
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:
-            return True
-        address = stable_address(claim.address)
-        if claim.implied:  # hosts report it only once, so it lasts as long as its task exists
-            return address not in self._planned_addresses(claim.host)
-        if (claim.handler and claim.action in coverage.handler_actions) or any(
-            _is_in(address, other) for other in coverage.dormant
-        ):
-            return False
-        suspects = self._suspects_for(claim, address)
+            return Judgement(has_ended=True, reason="")
+        if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
+            return None
+        return judge(coverage.evidence(claim, self.gap(entry, claim)))
+
+    def gap(self, entry: Entry, claim: Claim) -> str:
+        """Return what is missing about the open task that is most likely that of `claim`, or "" if none may be."""
+        suspects = self._suspects_for(claim)
         candidates = suspects.matching(entry.key.identity)
         if entry.key.scope != claim.machine and "name" in (attributes := entry.attributes or {}):
             candidates |= suspects.matching(str(attributes["name"]))  # a cloud's id does not contain the name
-        self.undecided.update(name for name, is_own in candidates if not is_own)
-        return not candidates
+        if not candidates:
+            return ""
+        is_other, name, gap = min(candidates)
+        return f"the task '{name}' may {'manage' if is_other else 'still want'} it; {gap}"
 
     def _is_managed_elsewhere(self, entry: Entry, claim: Claim) -> bool:
         if (key := (entry.key, claim.stack, claim.host)) not in self._protected_elsewhere:
@@ -161,42 +221,46 @@ class ScopeView:
     def _steps(self, host: str) -> tuple[Step, ...]:
         return self._coverage.plan.hosts.get(host, HostPlan()).steps
 
-    def _uncertain_steps(self, host: str) -> list[Step]:
-        if host not in self._uncertain:
-            self._uncertain[host] = [*filter(_has_unknown_resources, self._steps(host)), *self._coverage.idle(host)]
-        return self._uncertain[host]
-
     @cached_property
-    def _recorded_addresses(self) -> defaultdict[str, set[str]]:
-        """By host, the addresses that have claims."""
-        addresses: defaultdict[str, set[str]] = defaultdict(set)
+    def _first_runs(self) -> dict[tuple[str, str], str]:
+        """By host and address, the oldest run in which a task has made one of its claims."""
+        runs: dict[tuple[str, str], str] = {}
         for claim in (claim for entry in self._entries for claim in entry.claims):
-            addresses[claim.host].add(stable_address(claim.address))
-        return addresses
+            key = claim.host, stable_address(claim.address)
+            runs[key] = min(runs.get(key, claim.run), claim.run)
+        return runs
 
     def _has_lost_its_include(self, claim: Claim) -> bool:
         """Whether the task of `claim` was loaded by an include whose address no longer exists in the playbook."""
         steps = stable_address(claim.address).split(SEPARATOR)
         includes = [end for end, step in enumerate(steps[:-1], 1) if "@" in step or step.startswith("id:")]
         return bool(includes) and all(
-            SEPARATOR.join(steps[:end]) not in self._coverage.addresses for end in (includes[-1], len(steps))
+            SEPARATOR.join(steps[:end]) not in self._coverage.loaded.addresses for end in (includes[-1], len(steps))
         )
 
-    def _suspects_for(self, claim: Claim, address: str) -> _Suspects:
-        """Return the steps that may belong to the task that made `claim`, even if that task has been renamed since."""
-        key = claim.host, address, claim.action
+    def _suspects_for(self, claim: Claim) -> _Suspects:
+        """Return the open tasks that may be the task of `claim`, even if that has been renamed or moved since."""
+        key = claim.host, stable_address(claim.address), claim.action, claim.sources, claim.run
         if key not in self._suspects:
-            self._suspects[key] = _Suspects()
-            for step in self._uncertain_steps(claim.host):
-                self._add_suspect(self._suspects[key], step, claim, address)
+            suspects = self._suspects[key] = _Suspects()
+            for task in self._coverage.open_tasks(claim.sources).of(claim.host):
+                self._add_suspect(suspects, task, claim, key[1])
         return self._suspects[key]
 
-    def _add_suspect(self, suspects: _Suspects, step: Step, claim: Claim, address: str) -> None:
-        """Add `step` to `suspects` if it resembles the task of `claim`. This is a heuristic."""
-        step_address = stable_address(step.address)
+    def _add_suspect(self, suspects: _Suspects, task: OpenTask, claim: Claim, address: str) -> None:
+        """Add `task` to `suspects` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
+        step, step_address = task.step, stable_address(task.step.address)
         is_own = _is_in(address, step_address)
-        suspect = step.name, is_own
-        if step.open_ended or is_own or (step.action == UNREAD_INCLUDE and self._has_lost_its_include(claim)):
+        if is_own and task.is_settled_inside:
+            include = self._coverage.loaded.include_of(claim.address)
+            is_own = include is None or include[1] not in self._coverage.reached(claim.host)[1]
+        suspect = not is_own, step.title or step.name, task.gap
+        if (
+            step.open_ended
+            or is_own
+            or (task.is_unread and self._has_lost_its_include(claim))
+            or (claim.handler and step.handler and step.action == claim.action)
+        ):
             suspects.always.add(suspect)
             return
         is_similar = step.action == claim.action or {short_name(step.action), short_name(claim.action)} <= _FILE_WRITERS
@@ -207,40 +271,35 @@ class ScopeView:
         if subject and isinstance(subject, str):
             suspects.by_ending["/" + subject.lstrip("/")].add(suspect)
         renumbered = _DUPLICATE_SUFFIX.sub("", step_address) == _DUPLICATE_SUFFIX.sub("", address)
-        if renumbered or step_address not in self._recorded_addresses[claim.host]:
+        # A task that already had claims when this one was made is another task.
+        is_newer = self._first_runs.get((claim.host, step_address), _FUTURE_RUN) > claim.run
+        if renumbered or (is_newer and not step.handler):
             suspects.add_word(subject.rpartition("/")[2].partition("=")[0] if isinstance(subject, str) else "", suspect)
 
 
 class _Suspects:
-    """The steps with unknown resources that may belong to one recorded task.
+    """The open tasks that may be one recorded task.
 
-    Each is a pair: the step's name, and whether it is certain to be that task. Some steps are suspects `always`, and
-    others only for identities that have a certain ending, or contain a certain word.
+    Some are suspects `always`, and others only for identities that have a certain ending, or contain a certain word.
     """
 
     def __init__(self) -> None:
-        self.always: set[tuple[str, bool]] = set()
-        self.by_ending: defaultdict[str, set[tuple[str, bool]]] = defaultdict(set)
-        self._by_word: defaultdict[str, set[tuple[str, bool]]] = defaultdict(set)
+        self.always: set[_Suspect] = set()
+        self.by_ending: defaultdict[str, set[_Suspect]] = defaultdict(set)
+        self._by_word: defaultdict[str, set[_Suspect]] = defaultdict(set)
 
-    def add_word(self, word: str, suspect: tuple[str, bool]) -> None:
+    def add_word(self, word: str, suspect: _Suspect) -> None:
         """Add a suspect for the identities that contain `word`. If there are too many words, add it for all."""
         fits = word in self._by_word or len(self._by_word) < _MAX_WORDS
         (self._by_word[word] if fits else self.always).add(suspect)
 
-    def matching(self, identity: str) -> set[tuple[str, bool]]:
+    def matching(self, identity: str) -> set[_Suspect]:
         """Return the suspects for the resource with this identity."""
         endings = (identity[start:] for start, character in enumerate(identity) if character == "/")
         return self.always.union(
             *(self.by_ending.get(ending, ()) for ending in (endings if self.by_ending else ())),
             *(suspects for word, suspects in self._by_word.items() if word in identity),
         )
-
-
-def _has_unknown_resources(step: Step) -> bool:
-    """Whether the plan may not know all resources of a step."""
-    unknown = step.open_ended or step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.FAILURE)
-    return unknown or not any(step.resources)
 
 
 def _is_in(address: str, outer: str) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Transaction
+from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Entry, Key, Ownership
 from pyplay.planning.model.removals import Disposition, Outcome, Removal, Status
 from pyplay.planning.remove.dispositions import hand_over, other_claims
@@ -48,6 +49,9 @@ def without_claims(entry: Entry, removal: Removal) -> Entry:
     """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
     if removal.fate is Disposition.KEEP and removal.heir is None:
         return entry
+    if removal.revoked:
+        groups = sorted(groups_of(entry.attributes or {}).difference(removal.revoked))
+        return replace(entry, attributes={**(entry.attributes or {}), "groups": groups})
     claims = other_claims(entry, removal.claims)
     if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
         claims += (removal.heir,)

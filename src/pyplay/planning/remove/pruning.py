@@ -7,33 +7,34 @@ they are removed only with `--prune`. The docstring of this package explains the
 from __future__ import annotations
 
 from collections import Counter
-from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.engine.render import flattened
-from pyplay.engine.selection import walk
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Ownership
+from pyplay.ledger.resources.undo import PARTS
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import decide, describe
+from pyplay.planning.remove.memberships import is_still_revoked, with_revocations
+from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
 from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.orphans import PlanCoverage, ScopeView
 from pyplay.planning.remove.remover import Remover, group_removals
 from pyplay.planning.remove.stack_notes import stack_notes
-from pyplay.playbook.addresses import stable_address
-from pyplay.playbook.compile import compile_handlers, role_handlers
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.base import Ledger
+    from pyplay.ledger.model import Entry
     from pyplay.planning.model.steps import Basis, Plan
-    from pyplay.planning.remove.idle import IdleTasks
+    from pyplay.planning.record.recorded_runs import Recording
+    from pyplay.planning.remove.trace import Trace
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -60,10 +61,19 @@ def check_options(project: Project) -> None:
         raise OptionsError.of("prune-option", "--with-data and --max-prune need --prune", help="add --prune")
 
 
-def with_removals(project: Project, console: Console, ledger: Ledger, plan: Plan, basis: Basis) -> Plan:
+def with_removals(
+    project: Project, console: Console, ledger: Ledger, plan: Plan, basis: Basis, *, trace: Trace
+) -> Plan:
     """Return `plan` with its orphans and replacements. Removals are probed on the hosts. Raises AuthorError."""
     remover = Remover(project, console, ledger)
-    orphans = _find_orphans(remover, plan, basis)
+    orphans, unproven = _find_orphans(remover, plan, basis, trace)
+    plan = _with_probed(remover, plan, basis, orphans)
+    removals = (*with_handlers(project, plan, plan.orphans.removals), *unproven)
+    return replace(plan, orphans=replace(plan.orphans, removals=removals))
+
+
+def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
+    project = remover.project
     if not any(plan.replacements) and not any(map(asks_for_replacement, project.loader.tasks.values())):
         return replace(plan, orphans=_probe_removals(remover, orphans, ())[0])
     from pyplay.planning.remove import replacing  # noqa: PLC0415  # few plans replace resources
@@ -96,35 +106,48 @@ def _probe_removals(
     entries = remover.ledger.entries
     refuse(error for scope, group in by_scope for error in check_removals(group, entries(scope), "--prune"))
     _check_max_prune(remover.project, others)
-    probed = remover.probe([*replaced, *others])
+    probed = remover.probe([*replaced, *others], diff=True)
+    if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
+        probed = tuple(each if each.key.kind in PARTS else replace(each, diff=None) for each in probed)
     return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
 
 
-def _find_orphans(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
-    """Return the recorded resources that the playbook no longer asks for."""
+def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
+    """Return the orphans, and with `--prune` also the resources that no step manages but that are no proven orphans."""
     project, ledger = remover.project, remover.ledger
     prunes = project.request.prune
     if restricting_option(project) or plan.undecided_plays or not plan.is_complete:
         reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
-        return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ())
-    removals, undecided = list[Removal](), set[str]()
-    coverage, users = _coverage(remover, plan, basis.stack), _hosts_acting_in_scopes(plan)
+        return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ()), []
+    removals, unproven = list[Removal](), list[Removal]()
+    coverage, users = PlanCoverage(remover, plan, basis.stack, trace), _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
-        entries = ledger.entries(scope)
-        view = ScopeView(coverage, scope, users.get(scope, ()), entries.values())
+        entries, decided = ledger.entries(scope).values(), list[Removal]()
+        view = ScopeView(coverage, scope, users.get(scope, ()), entries)
         if view.has_ended_claims():
-            with_data = project.request.with_data
-            removals += decide(entries.values(), view.ends, view.wanted, remover.rule, with_data=with_data)
-        undecided |= view.undecided
+            decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
+        removals += with_revocations(remover, view, entries, [_with_evidence(view, each) for each in decided])
+        unproven += _unproven(view, entries) if prunes else ()
     removals = remover.spare_shared(removals, plan, basis.machines)
-    if not prunes:
-        return Orphans(removals=tuple(removals), notes=remover.notes())
-    notes = [
-        f"Resources that the undecided or skipped task '{name}' may manage are not pruned."
-        for name in sorted(undecided)
-    ]
-    notes += stack_notes(project, ledger, basis.stack, removals)
-    return Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes))
+    notes = stack_notes(project, ledger, basis.stack, removals) if prunes else ()
+    return Orphans(removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes)), unproven
+
+
+def _with_evidence(view: ScopeView, removal: Removal) -> Removal:
+    judgement = view.judgement(removal.entry, removal.claim)
+    return replace(removal, evidence=judgement.reason if judgement else "")
+
+
+def _unproven(view: ScopeView, entries: Iterable[Entry]) -> Iterator[Removal]:
+    """Yield a `KEEP` for each resource that pyplay has changed, and that stays only for lack of evidence."""
+    for entry in entries:
+        if entry.ownership is Ownership.OBSERVED or entry.attributes is None or view.manages(entry):
+            continue
+        judged = ((claim, view.judgement(entry, claim)) for claim in entry.claims if not claim.implied)
+        for claim, judgement in judged:
+            if judgement is not None and not judgement.has_ended:
+                yield Removal(entry=entry, claims=(claim,), fate=Disposition.KEEP, evidence=judgement.reason)
+                break
 
 
 def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
@@ -134,36 +157,6 @@ def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
         for scope in {name, *(step.scope or name for step in host.steps)}:
             hosts.setdefault(scope, {})[name] = None
     return {scope: list(names) for scope, names in hosts.items()}
-
-
-def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
-    """Collect what pruning must know about the playbook to tell which claims of `stack` have ended."""
-    loader = remover.project.loader
-    sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
-    tasks, handlers = loader.tasks.values(), [task for blocks in sections for task in walk(blocks)]
-    dormant = {
-        stable_address(task.address)
-        for task in (*handlers, *(task for task in tasks if "never" in flattened(task.tags)))
-    }
-    actions = {task.resolved_action for task in handlers}
-
-    @cache
-    def idle_tasks() -> IdleTasks:
-        from pyplay.planning.remove import idle  # noqa: PLC0415  # only needed if there may be orphans
-
-        return idle.IdleTasks(remover.project, plan)
-
-    return PlanCoverage(
-        plan=plan,
-        stack=stack,
-        covers=remover.covers,
-        idle=lambda host: idle_tasks().steps(host),
-        unprobed=lambda host: idle_tasks().unprobed_steps(host, handlers),
-        addresses={stable_address(task.address) for task in tasks},
-        dormant=dormant,
-        handler_actions=actions,
-        replacing={stable_address(task.address) for task in tasks if asks_for_replacement(task)},
-    )
 
 
 def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
@@ -182,13 +175,22 @@ def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
 
 
 def prune(
-    project: Project, console: Console, ledger: Ledger, orphans: Orphans, *, stack: str, run: str, code: int
+    project: Project,
+    console: Console,
+    recording: Recording,
+    orphans: Orphans,
+    *,
+    code: int,
+    unfinished: Collection[str],
+    answers: Mapping[tuple[str, str], object],
 ) -> int:
-    """Remove `orphans` after the tasks of an apply, and return the final exit code. Raises AuthorError.
+    """Remove `orphans` after the tasks of an apply, run their handlers, and return the exit code. Raises AuthorError.
 
-    `run` is the apply's name in the ledger. `code` is the exit code of its tasks; unless that is 0, nothing is removed.
+    `code` is the exit code of the tasks; unless that is 0, nothing is removed. Nor are the orphans of the `unfinished`
+    hosts, on which the apply has not made all planned changes, for example because a failure was rescued. `answers` are
+    those of `Applier`.
     """
-    remover = Remover(project, console, ledger)
+    remover = Remover(project, console, recording.ledger)
     if code:
         if orphans.has_work:
             remover.print_line("Nothing was pruned, because not all tasks were applied.")
@@ -196,9 +198,17 @@ def prune(
     if not orphans.has_work and not orphans.has_failures:
         remover.record(removal for removal in orphans.removals if orphans.prunes or removal.fate is Disposition.RELEASE)
         return 0
-    code, counts = remover.carry_out(list(recheck_orphans(remover, orphans.removals, run)), stack, "prune")
+    waiting = {
+        each.key.scope: each.claim.host for each in orphans.removals if each.changes and each.claim.host in unfinished
+    }
+    for host in sorted(set(waiting.values())):
+        remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
+    due = [removal for removal in orphans.removals if removal.key.scope not in waiting]
+    removals = list(recheck_orphans(remover, due, recording.run))
+    handlers = PruneHandlers(remover, recording, removals)
+    code, counts = remover.carry_out(removals, recording.stack, "prune")
     remover.print_line(f"Pruned: {counts}.")
-    return code
+    return handlers.flush(answers) or code
 
 
 def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> Iterator[Removal]:
@@ -217,6 +227,8 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
                 planned_entry.claims,
                 planned_entry.ownership,
             )
+            if removal.revoked:
+                has_changed = current_entry is None or not is_still_revoked(removal, current_entry, run)
             if has_changed or (removal.fate is Disposition.REMOVE and removal.key.id in needed):
                 remover.report_deviation(
                     f"{scope} no longer matches the plan, and was not pruned: "

@@ -21,10 +21,12 @@ from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
-from pyplay.ledger.resources.kept import merge_undo_data
+from pyplay.ledger.resources.kept import PLACE, merge_undo_data
 from pyplay.ledger.resources.undo import PARTS
 from pyplay.ledger.undo_texts import with_texts
 from pyplay.planning.model.removals import Disposition, Outcome, Removal, Status
+from pyplay.planning.record.examine import place_of
+from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
 from pyplay.planning.remove.rules import bare_name
 from pyplay.source.shapes import is_list, is_map
@@ -43,6 +45,10 @@ _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
 _UNREADABLE = {"written": False, "content": False, "configured": True, "directory": "used"}
 _STOPS = (Status.LEFT, Status.FAILED)
+_OTHER_PLACE = "it was made in another account or region than the one in use; check the environment and the profile"
+_UNKNOWN_PLACE = (
+    "it was not found, but may be in another account or region; if it is gone, drop it with `pyplay ledger forget`"
+)
 _OTHER_MACHINE = (
     "this name now belongs to another machine; drop its resources with `pyplay ledger forget`, "
     "or run `pyplay ledger rebind` if the machine has only moved"
@@ -190,7 +196,8 @@ class RemovalCall:
         if arguments is None:
             return Outcome(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
-        altered = self._undo_data(removal).get("altered", removal.entry.attributes or {})
+        kept = self._undo_data(removal)
+        altered = kept.get("altered", removal.entry.attributes or {})
         if removal.key.kind == "group" and removal.fate is Disposition.REMOVE:
             name = removal.key.identity
             leaving = [each.key.identity for each in self._users if _leaves_group(each, name)]
@@ -198,6 +205,11 @@ class RemovalCall:
             if outcome.status is not Status.DONE:
                 return outcome
         outcome = await ModuleUndo(removal, arguments, altered).run(remote, self._leaving, check=self._check)
+        if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
+            place = await place_of(remote, removal.claim.module, arguments)
+            made_in = json.loads(self._ledger.content(removal.entry.kept) or "{}").get(PLACE)
+            if place is not None and (not place or place != made_in):
+                return Outcome(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
         return outcome

@@ -10,6 +10,7 @@ from collections import Counter, defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import MACHINE, new_run, update
@@ -57,7 +58,9 @@ def group_removals(removals: Iterable[Removal], name_of: Callable[[Removal], str
 def _step_name(removal: Removal) -> str:
     """Return the name under which the history lists `removal`. It has the name of the task that is reverted."""
     verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.fate, "Revert")
-    return verb if removal.claim.secret else f"{verb}: {removal.claim.name or removal.claim.action}"
+    return (
+        verb if removal.claim.secret else f"{verb}: {removal.claim.title or removal.claim.name or removal.claim.action}"
+    )
 
 
 def _resources(removal: Removal) -> list[tuple[str, str]]:
@@ -75,7 +78,8 @@ class Remover:
     """Probes and carries out the removals of one command.
 
     `settle` is a function that computes what a ledger entry becomes after its removal. The attribute `unknown_hosts`
-    collects the hosts that have claims in the ledger but are not in the inventory.
+    collects the hosts that have claims in the ledger but are not in the inventory, and `done` the removals that have
+    changed a host.
     """
 
     def __init__(
@@ -88,6 +92,7 @@ class Remover:
         self.project, self.console, self.ledger, self._settle = project, console, ledger, settle
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[Disposition] = Counter()
+        self.done: list[Removal] = []
         self._code = 0
 
     @cached_property
@@ -101,6 +106,15 @@ class Remover:
     @cached_property
     def _selected_hosts(self) -> set[str]:
         return set(select_names(self.project.inventory, ["all", CONTROLLER], limit=self.project.options.limit))
+
+    @cached_property
+    def is_limited(self) -> bool:
+        """Whether `--limit` leaves out a host. The implicit localhost counts if a play targets it."""
+        plays = self.project.loader.plays.values()
+        local = [CONTROLLER for play in plays if any(name in str(play.hosts) for name in LOCALHOST_NAMES)]
+        return bool(self.project.options.limit) and not self._selected_hosts.issuperset(
+            (*self.project.inventory.hosts, *local)
+        )
 
     def covers(self, claim: Claim) -> bool:
         """Whether this command applies to the host of `claim`.
@@ -216,7 +230,9 @@ class Remover:
         for scope, group in group_removals(removals, lambda removal: removal.key.scope).items():
             completed = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
-            self._counts.update(removal.fate for removal in group)
+            for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
+                self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.fate] += 1
+                self.done += [removal] if removal.changes and outcome.status is Status.DONE else []
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, Outcome]]) -> Transaction:
         return batch_of(self.ledger.entries(scope), completed, self._settle)

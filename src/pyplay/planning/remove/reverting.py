@@ -24,11 +24,13 @@ from pyplay.planning.record.recovery import recover
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.choosing import check_can_be_undone, check_own_run, find_run
 from pyplay.planning.remove.dispositions import PlannedResources, decide
+from pyplay.planning.remove.notifying import naming_handlers
 from pyplay.planning.remove.ordering import edges_of, in_reverse
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.runs import RunUndo
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.render.approval import check_can_ask, is_approved
+from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document
 from pyplay.planning.render.removals_text import totals_text, write_removals
 from pyplay.report.diffs import diff_text
@@ -61,7 +63,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
                 for line in (nothing_to_destroy(ledger, stack), *notes):
                     remover.print_line(line)
                 return history.ended(0)
-            probed = with_actions(remover.probe(remover.spare_shared(removals), diff=request.diff))
+            probed = with_actions(naming_handlers(remover.probe(remover.spare_shared(removals), diff=request.diff)))
             code = _confirm(remover, probed, "destroy", notes, ask=not auto_approve)
             return _ended(history, carry_out_destroy(remover, probed, stack) if code is None else code)
 
@@ -162,7 +164,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
                 else removal
                 for removal in remover.probe(remover.spare_shared(removals), diff=request.diff)
             ]
-            probed = with_actions(probed, undoing=True)
+            probed = with_actions(naming_handlers(probed), undoing=True)
             code = _confirm(remover, probed, "undo", ask=not auto_approve)
             return _ended(history, _remove(remover, probed, stack, "undo", run.name) if code is None else code)
 
@@ -221,7 +223,11 @@ def _confirm(
     document = orphans_document(orphans, partial(mask_value, mask=project.secrets.mask), partial(diff_text, safe=str))
     write_removals(console.output, document)
     console.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
-    is_incomplete = any(removal.sealed for removal in removals)
+    if left := _left_changed(removals, operation):
+        console.output.line(
+            f"The undo is incomplete: it leaves {pluralize(left, 'resource')} changed, and exits with {FAILED}."
+        )
+    is_incomplete = left or any(removal.sealed for removal in removals)
     if project.request.check or not removals:
         return FAILED if is_incomplete or orphans.has_failures or (remover.unknown_hosts and not removals) else 0
     return _DECLINED if ask and not is_approved(console) else None
@@ -230,4 +236,14 @@ def _confirm(
 def _remove(remover: Remover, removals: Sequence[Removal], stack: str, operation: str, undoes: str = "") -> int:
     code, counts = remover.carry_out(removals, stack, operation, undoes)
     remover.print_line(f"Done: {counts}.")
-    return code or (FAILED if any(removal.sealed for removal in removals) else 0)
+    is_incomplete = _left_changed(removals, operation) or any(removal.sealed for removal in removals)
+    return code or (FAILED if is_incomplete else 0)
+
+
+def _left_changed(removals: Sequence[Removal], operation: str) -> int:
+    """Return how many resources an undo does not bring back, or only in part, to what they were before the run."""
+    if operation != "undo":
+        return 0
+    kept = (each for each in removals if each.fate is Disposition.KEEP and not each.gone)
+    partly = (each for each in removals if each.fate is Disposition.RESTORE and each.reason)
+    return len([*kept, *partly])

@@ -136,7 +136,8 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
         "implied": resource.implied,
         "attributes": [],
     }
-    if resource.id.kind == "path" and resource.change is Change.REMOVE:
+    loses_content = has_ledger and resource.kept.get("content") is False
+    if resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
     if hide is None:
         return entry
@@ -158,7 +159,7 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
 
 
 def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
-    """Describe what goes when `path` is removed. `pyplay undo` restores a link, and a file whose content was saved."""
+    """Describe what goes when `path` is removed or overwritten. `pyplay undo` restores a link, and saved content."""
     kind = (path.before or {}).get("type")
     is_saved = kind == "link" or (kind == "file" and bool(path.kept.get("content")))
     contents = path.contents and {name: path.contents[name] for name in (*COUNTS, "complete") if name in path.contents}

@@ -197,7 +197,8 @@ def _resource_name(resource: JsonObject) -> str:
 
 def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[str]:
     if loss := resource.get("loss"):
-        yield _detail_line(_format_loss(loss))
+        is_overwritten = resource["change"] != "remove"
+        yield _detail_line("its content cannot be saved; cannot be undone" if is_overwritten else _format_loss(loss))
     for attribute in resource["attributes"]:
         if attribute["name"] != "content" or not step["diff"]:
             yield _detail_line(_format_attribute(attribute))

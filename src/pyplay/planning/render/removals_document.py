@@ -20,7 +20,7 @@ _HIDDEN = "(secret)"
 _NO_DIFF = "(no diff: the text may hold a secret)"
 _OTHER_KEY = (
     "Some resources are kept because they were recorded with another key. Use that key (PYPLAY_KEY) to revert them.",
-    "If it is lost, apply again; pyplay can then remove what it created, but not restore previous contents.",
+    "If it is lost, run `pyplay ledger adopt-key` and apply again; pyplay can then remove what it created.",
     "To give up on a resource, drop it with `pyplay ledger forget`.",
 )
 
@@ -85,14 +85,22 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         for name, value in former.items()
         if now.get(name) != value and not isinstance(value, Unreadable)
     ]
+    notified = list(dict.fromkeys(name for _, _, name in removal.handlers))
     return {
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
         "fate": removal.fate.value,
         "reason": hide(shown_reason(removal, removal.reason)),
-        "task": _HIDDEN if claim.secret else hide(claim.name),
+        "task": _HIDDEN if claim.secret else hide(claim.title or claim.name),
         "implied": all(other.implied for other in removal.claims),
         "attributes": attributes,
         "before_destroy": [hide(action["name"]) for action in removal.before],
         "after_destroy": [hide(action["name"]) for action in removal.after],
+        **(
+            {"evidence": _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)}
+            if removal.evidence
+            else {}
+        ),
+        **({"handlers": hide(notified)} if notified else {}),
+        **({"handlers_not_run": hide(list(removal.unnotified))} if removal.unnotified else {}),
     }

@@ -29,6 +29,10 @@ _UNPROBED_DISPOSITIONS = _DISPOSITIONS | {  # only the host knows whether a remo
     "restore": ("~", "changed", ", may be restored", "may be restored"),
 }
 _UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
+_HANDLERS = (
+    ("handlers", "!", "changed", "runs after the removals"),
+    ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
+)
 _MAX_NAMED_HOSTS = 6
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
@@ -70,13 +74,16 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
         subject = output.painted(one_line(f"{sign:>5} {removal['kind']} {removal['id']}{suffix}"), colour)
         yield f"{subject}  [{'came with: ' if removal['implied'] else ''}{one_line(removal['task'])}]"
         attributes = (each for each in removal["attributes"] if each["name"] != "content" or not removal.get("diff"))
-        details = (*map(_format_attribute, attributes), removal["reason"])
+        details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
         yield from (" " * 8 + one_line(detail) for detail in details if detail)
         yield from diff_lines(output, removal.get("diff", ""))
         yield from _action_lines(output, removal, "after_destroy")
     for task, count in implied_counts.items():
         if count > _MAX_IMPLIED_PATHS:
             yield one_line(f"    - {count - _MAX_IMPLIED_PATHS} more paths; -v lists them  [came with: {task}]")
+    for key, sign, colour, note in _HANDLERS:
+        for name in dict.fromkeys(name for removal in removals for name in removal.get(key, ())):
+            yield f"{output.painted(one_line(f'{sign:>5} handler: {name}'), colour)}  [{note}]"
 
 
 def diff_lines(output: Output, text: str) -> Iterator[str]:

@@ -150,12 +150,13 @@ class File(PathSurvey):
         link = path_target(paths, real, {"type": "link", "target": args["src"]} if args["src"] else {})
         need_path(link, os.path.dirname(real))
         link_target = paths.real(os.path.join(os.path.dirname(real), args["src"] or real))
-        if args["src"] and not args["force"]:
+        must_exist = args["src"] and not args["force"]  # so if it is missing now, an earlier task has to make it
+        if must_exist:
             need_path(link, link_target)
             args["force"] = self.module.check_mode and link.before is None and bool(paths.predicted.get(link_target))
         if not args["follow"]:
             want_attributes(link, args)
-        elif with_values(args, *ATTRIBUTES) and paths.type(link_target):
+        elif with_values(args, *ATTRIBUTES) and (paths.type(link_target) or (must_exist and self.module.check_mode)):
             target = path_target(paths, link_target, {}, content=False)
             want_attributes(target, args)
             return [link, target]

@@ -6,7 +6,7 @@ An entry is a JSON object, which the controller turns into a `ledger.resources.m
 fields `reads`, `writes`, `opaque`, `implied`, `unknown`, `moving`, `needs` and `missing`.
 """
 
-_OPTIONAL = ("moving", "needs", "missing", "reads", "writes", "opaque", "implied", "contents")
+_OPTIONAL = ("moving", "needs", "missing", "reads", "writes", "opaque", "implied", "contents", "members")
 
 
 class Target:
@@ -29,6 +29,7 @@ class Target:
         self.unknown, self.moving, self.needs, self.missing = [], [], [], []
         self.read_only = False
         self.contents = None  # for a directory that is to be removed: see `contents`
+        self.members = ""  # for an archive in check mode: the digests of its paths
         self.edit = []  # for a part of a file: the file's digest at each call of `observe`
 
     @classmethod

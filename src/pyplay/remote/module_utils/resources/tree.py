@@ -11,7 +11,7 @@ import os
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.path import need_owners, need_path, observe
 from pyplay.remote.module_utils.resources.real_paths import tree
-from pyplay.remote.module_utils.resources.survey import Survey, digest, local_paths
+from pyplay.remote.module_utils.resources.survey import Survey, digest, local_paths, short_digest
 from pyplay.remote.module_utils.resources.target import Target
 
 _MAX_MEMBERS = 20000
@@ -53,6 +53,10 @@ class Archive(Survey):
             archive.reads += archive.writes + paths.links + (local_paths(args["src"]) if remote else [])
             need_path(archive, real)
             need_owners(archive, args)
+        if check and len(names) <= _MAX_MEMBERS:
+            archive.members = " ".join(
+                sorted({short_digest(os.path.normpath(os.path.join(real, name))) for name in names})
+            )
         targets.append(archive)
         created = {os.path.join(real, name) for name in new[:_MAX_MEMBERS]}
         targets += [self._member(path) for path in sorted(created) if not check or os.path.dirname(path) not in created]

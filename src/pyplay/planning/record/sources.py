@@ -1,0 +1,57 @@
+"""Remember the inventory sources with which claims were made. A host that another inventory lacks has not left."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.base import Ledger, Transaction
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import SOURCES, update
+from pyplay.ledger.location import root_of
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.run.project import Project
+
+
+def sources_of(project: Project) -> tuple[str, ...]:
+    """Return the names of the sources that were read. They are the same in every checkout of the project."""
+    root = root_of(project.settings, project.request)
+
+    def name_of(source: str) -> str:
+        if not source.startswith("/"):
+            return "(a list of hosts)"
+        if source.startswith(("/dev/fd/", "/proc/")):
+            return "(a pipe)"
+        relative = os.path.relpath(source, root)
+        return source if relative.startswith("../../") else relative
+
+    return tuple(sorted({name_of(source) for source, was_read in project.inventory.parsed.items() if was_read}))
+
+
+def sources_digest(sources: Sequence[str]) -> str:
+    """Return the value of `Claim.sources` for `sources`."""
+    return hashlib.sha256(dumps(sources).encode()).hexdigest()[:12]
+
+
+def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
+    """Store `sources` under their digest. Raises LedgerError."""
+
+    def transaction() -> Transaction:
+        document = ledger.document(SOURCES, sources_digest(sources))
+        return Transaction(put=[] if document.version else [replace(document, body=list(sources))])
+
+    update(ledger, transaction)
+
+
+def missing_sources(project: Project, ledger: Ledger, digest: str) -> str:
+    """Return how the project's inventory falls short of the sources with this `digest`, or ""."""
+    for source, was_read in project.inventory.parsed.items():
+        if not was_read:
+            return f"the inventory source {os.path.basename(source)} could not be read"  # noqa: PTH119  # plain text
+    missing = sorted(set(ledger.document(SOURCES, digest).body or ()).difference(sources_of(project)))
+    return f"it was applied with the inventory source {missing[0]}, which is not in use" if missing else ""

@@ -1,0 +1,52 @@
+"""The rule that decides whether a claim has ended. A claim ends only for a positive reason; otherwise it stays.
+
+A *claim* is the ledger's record that a task manages a resource. `orphans` gathers the evidence about each claim that
+a plan does not renew.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+TASK_IS_GONE = "its task is no longer in the project"
+NOT_ASKED_FOR = "its task no longer asks for it"
+HOST_HAS_LEFT = "the inventory lists its host, but no longer in the play"
+
+
+class Evidence(NamedTuple):
+    """What a plan knows about a claim that it does not renew.
+
+    Attributes:
+        gap: What is missing about a task that is, or may be, the claim's task (see `open_tasks`). Empty if nothing is.
+        task_exists: Whether the project has the task, or an include that it may be in and that was not entered.
+        is_in_play: Whether the host is in the task's play.
+        is_evaluated: Whether that task or include was evaluated on the host.
+        has_same_sources: Whether the inventory sources are known to include those with which the claim was made.
+    """
+
+    gap: str = ""
+    task_exists: bool = True
+    is_in_play: bool = True
+    is_evaluated: bool = False
+    has_same_sources: bool = False
+
+
+class Judgement(NamedTuple):
+    """Whether a claim has ended. `reason` says why, or else what is missing."""
+
+    has_ended: bool
+    reason: str
+
+
+def judge(evidence: Evidence) -> Judgement:
+    """Decide whether a claim has ended."""
+    if evidence.gap:
+        return Judgement(has_ended=False, reason=evidence.gap)
+    if not evidence.task_exists:
+        return Judgement(has_ended=True, reason=TASK_IS_GONE)
+    if evidence.is_in_play and evidence.is_evaluated:
+        return Judgement(has_ended=True, reason=NOT_ASKED_FOR)
+    if not evidence.is_in_play and evidence.has_same_sources:
+        return Judgement(has_ended=True, reason=HOST_HAS_LEFT)
+    missing = "its task was not reached" if evidence.is_in_play else "it was recorded without its inventory sources"
+    return Judgement(has_ended=False, reason=missing)

@@ -1,0 +1,84 @@
+"""Take back the groups that were appended to a user who is still managed, once no task asks for them."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.model import Ownership
+from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.reports import reports_of
+from pyplay.planning.remove.evidence import NOT_ASKED_FOR
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.ledger.model import Claim, Entry
+    from pyplay.planning.remove.orphans import ScopeView
+    from pyplay.planning.remove.remover import Remover
+
+
+def with_revocations(
+    remover: Remover, view: ScopeView, entries: Iterable[Entry], removals: Sequence[Removal]
+) -> list[Removal]:
+    """Return the `removals` of a scope, after one for each user who stays but has to leave groups."""
+    leaving = {removal.key for removal in removals if removal.fate is not Disposition.RELEASE}
+    users = (entry for entry in entries if entry.key.kind == "user" and entry.key not in leaving)
+    revocations = {entry.key: removal for entry in users if (removal := _revocation(remover, view, entry))}
+    # The ended claims on such a user are released by the next apply. Until then, they say who granted the groups.
+    return [*revocations.values(), *(removal for removal in removals if removal.key not in revocations)]
+
+
+def _revocation(remover: Remover, view: ScopeView, entry: Entry) -> Removal | None:
+    if entry.ownership is Ownership.OBSERVED or entry.attributes is None or "groups" in entry.secret:
+        return None
+    codec, granted = remover.ledger.codec, groups_of(entry.attributes) - groups_of(entry.original or {})
+    planned = [
+        report.claim
+        for host, step in (view.steps_for(entry) if granted else ())
+        for report in reports_of(view.stack, host, step, codec, with_blobs=False)
+        if report.key == entry.key
+    ]
+    if not (granted := granted - _wanted(planned, granted)):
+        return None
+    renewed = {claim.claimant for claim in planned}
+    settled = [
+        claim
+        for claim in entry.claims
+        if (not view.gap(entry, claim) if claim.claimant in renewed else view.ends(entry, claim))
+    ]
+    if len(settled) < len(entry.claims):  # only the groups that a settled task has asked for are known to be its own
+        granted &= {group for claim in settled for group in watched_groups(claim.watched)}
+        granted -= _wanted((claim for claim in entry.claims if claim not in settled), granted)
+    if entry.ownership is Ownership.ADOPTED:  # without those that a task has found already in place
+        granted &= groups_of(json.loads(remover.ledger.content(entry.kept) or "{}").get("altered", {}))
+    if not granted or any(claim.lifecycle.get("destroy") is False for claim in entry.claims):
+        return None
+    claim = max(settled, key=lambda claim: len(granted & watched_groups(claim.watched)))
+    judgement = view.judgement(entry, claim)
+    return Removal(
+        entry=entry,
+        claims=(claim,),
+        fate=Disposition.RESTORE,
+        rule=replace(remover.rule(entry, claim), roll_back={}),
+        former={**entry.attributes, "groups": sorted(groups_of(entry.attributes) - granted)},
+        evidence=f"leaves {', '.join(sorted(granted))}; {judgement.reason if judgement else NOT_ASKED_FOR}",
+        revoked=tuple(sorted(granted)),
+    )
+
+
+def _wanted(claims: Iterable[Claim], groups: set[str]) -> set[str]:
+    """Return those of `groups` on which `claims` have a say. A task that sets or ignores `groups` has one on all."""
+    wanted: set[str] = set()
+    for claim in claims:
+        if "groups" in claim.watched or {"groups", "all"}.intersection(claim.lifecycle.get("ignore_changes", ())):
+            return groups
+        wanted |= watched_groups(claim.watched)
+    return wanted & groups
+
+
+def is_still_revoked(removal: Removal, entry: Entry, run: str) -> bool:
+    """Whether no task of the apply named `run` has asked for a group that `removal` revokes."""
+    return not _wanted((claim for claim in entry.claims if claim.run == run), set(removal.revoked))

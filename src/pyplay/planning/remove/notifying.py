@@ -1,0 +1,163 @@
+"""The handlers of removed resources. A prune runs those that the play still has; undo and destroy name them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import nullcontext
+from copy import copy
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from pyplay.engine.context import Observer
+from pyplay.planning.model.steps import CONTROLLER, HostPlan
+from pyplay.planning.modes import plain_mode
+from pyplay.planning.record.pending_handlers import (
+    PendingNotifications,
+    add_pending,
+    notifications,
+    read_pending,
+    write_pending,
+)
+from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
+from pyplay.playbook.addresses import SEPARATOR
+from pyplay.report.names import ReporterChoice
+from pyplay.run.console import Console
+from pyplay.run.runs import run_playbooks
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from contextlib import AbstractContextManager
+
+    from pyplay.contract.messages import TaskResult
+    from pyplay.engine.context import RunContext
+    from pyplay.engine.handlers import Handlers
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.planning.model.removals import Removal
+    from pyplay.planning.model.steps import Plan
+    from pyplay.planning.record.recorded_runs import Recording
+    from pyplay.planning.remove.remover import Remover
+    from pyplay.playbook.model import Play, Task
+    from pyplay.run.project import Project
+
+
+def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
+    """Return `removals` with the notifications of their tasks marked as not sent."""
+    return [
+        replace(removal, unnotified=names)
+        if removal.changes and (names := tuple(dict.fromkeys(name for each in removal.claims for name in each.notify)))
+        else removal
+        for removal in removals
+    ]
+
+
+def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals` with the handlers that they notify, and with those that no play of their hosts has."""
+
+    @cache
+    def handlers_of(address: str) -> Handlers:
+        from pyplay.run.dependencies import analyses_of  # noqa: PLC0415  # imports the whole `graph` package
+
+        plays = list(project.loader.plays.values())
+        return analyses_of(project, plays).handlers(next(play for play in plays if play.address == address))
+
+    def resolved(removal: Removal) -> Removal:
+        found: dict[tuple[str, str, str], None] = {}
+        for claim in removal.claims:
+            plays = plan.hosts.get(claim.host, HostPlan()).plays
+            # The task's own play comes first. It may have been renamed.
+            plays = sorted(plays, key=lambda play, claim=claim: not claim.address.startswith(play + SEPARATOR))
+            for name in claim.notify:
+                if play := next((play for play in plays if handlers_of(play).has_handler(name)), None):
+                    found[claim.host, play, name] = None
+        notified = {name for _, _, name in found}
+        return replace(
+            removal,
+            handlers=tuple(found),
+            unnotified=tuple(each for each in removal.unnotified if each not in notified),
+        )
+
+    return [resolved(removal) if removal.unnotified else removal for removal in naming_handlers(removals)]
+
+
+class PruneHandlers(Observer):
+    """Runs the handlers of `removals`. They are pending in the ledger from now on, so create this first."""
+
+    def __init__(self, remover: Remover, recording: Recording, removals: Sequence[Removal]) -> None:
+        self._remover, self._recording, self._planned = remover, recording, _pending_for(removals)
+        self._earlier = read_pending(recording.ledger, recording.stack) if self._planned else {}
+        self._answers: Mapping[tuple[str, str], object] = {}
+        add_pending(recording.ledger, recording.stack, self._planned)
+
+    def flush(self, answers: Mapping[tuple[str, str], object]) -> int:
+        """Run the handlers of the removals that have changed a host, and return the exit code. Raises AuthorError.
+
+        `answers` are those that the apply has got for `vars_prompt`, by the play's address and the variable.
+        """
+        self._answers = answers
+        project, recording, due = self._remover.project, self._recording, _pending_for(self._remover.done)
+
+        def save(pending: Mapping[str, Mapping[str, str]]) -> None:
+            by_host = {host: {**self._earlier.get(host, {}), **pending[host]} for host in pending}
+            write_pending(recording.ledger, recording.stack, by_host)
+
+        save({host: due.get(host, {}) for host in self._planned})
+        if not due:
+            return 0
+        addresses = {play for removal in self._remover.done for _, play, _ in removal.handlers}
+        plays = [play for play in project.loader.plays.values() if play.address in addresses]
+        pending = PendingNotifications(self, due, save)
+        console = Console(
+            project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
+        )
+        try:
+            code = run_playbooks(
+                project,
+                console,
+                [("", plays)],
+                mode=partial(plain_mode, recording.recorder.ledger_view),
+                observer=pending.as_observer(),
+                observing=recording.recorder.observing,
+                tracking=self._without_tasks,
+            )
+            pending.end_includes(() if code else due)
+        finally:
+            pending.write()
+        if left := sorted(host for host in due if pending.of(host)):
+            self._remover.print_line(f"Handlers are still pending on {', '.join(left)}; the next apply runs them.")
+        return code
+
+    def _without_tasks(self, context: RunContext) -> AbstractContextManager[RunContext]:
+        """Return `context`, changed so that the plays only flush their handlers, with the variables of the apply."""
+        store = self._remover.project.store
+        for host in (*context.inventory.hosts, CONTROLLER):
+            for layer in ("facts", "set_facts", "include_vars"):
+                if values := store.layer(layer, host):
+                    context.recorder.write(host, layer, copy(values))
+        return nullcontext(replace(context, targeted=_no_task))
+
+    def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
+        """Return the apply's answer instead of asking again."""
+        del ask
+        return self._answers.get((play.address, str(entry["name"])))
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Report the result of a handler."""
+        del iterator
+        name = task.titled(result.name or task.action)
+        if result.failed or result.unreachable:
+            detail = "" if result.private else f": {str(result.result.get('msg'))[:MAX_REASON_LENGTH]}"
+            self._remover.print_line(f"The handler {name} failed on {result.host}{detail}")
+        elif not result.includes:
+            self._remover.print_line(f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}.")
+
+
+def _no_task(_task: Task) -> bool:
+    return False
+
+
+def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
+    pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
+    for host, _, name in (handler for removal in removals for handler in removal.handlers):
+        pending[host] |= notifications((name,))
+    return dict(pending)

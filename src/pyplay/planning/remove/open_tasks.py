@@ -1,0 +1,280 @@
+"""Find the *open* tasks of a plan: those that may still want more than their steps show.
+
+A task is closed on a host only if it was evaluated there to the end, from the user's complete wishes (see `wishes`).
+Every other task has a *gap*, a phrase that says what is missing. A *step* is a plan's entry for a task or loop item,
+and an *address* identifies a task across runs.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.engine.selection import walk
+from pyplay.graph.profiles import names_set_by, sets_any_name
+from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
+from pyplay.planning.remove.wishes import Wishes
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.addresses import SEPARATOR, stable_address
+from pyplay.playbook.compile import compile_handlers, role_handlers
+from pyplay.playbook.model import Task, TaskKind
+from pyplay.source.shapes import is_list
+from pyplay.startup.dataclass import replace
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.planning.remove.trace import Evaluation, Trace
+    from pyplay.run.project import Project
+
+_INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
+_NAMING_OPTIONS = frozenset({
+    "_raw_params", "_variable_params", "attr", "chain", "db", "dest", "destfile", "entity", "exact_count", "exclude",
+    "groups", "include", "key", "line", "marker", "name", "names", "option", "package", "path", "pkg", "port", "regex",
+    "regexp", "repo", "rule", "search_string", "section", "service", "source", "state", "unit", "user",
+})  # fmt: skip
+"""The options that say which resources a task manages, as opposed to what they hold."""
+_UNFINISHED = {
+    Verdict.FAILURE: "it failed, and that was ignored or rescued",
+    Verdict.UNDECIDED: "it is undecided until the apply",
+    Verdict.CONTINGENT: "it runs only after a failure",
+}
+_NOT_REACHED = "it was not reached"
+
+
+class OpenTask(NamedTuple):
+    """An open task.
+
+    Attributes:
+        step: One of its steps, or a stand-in whose arguments are only the literal ends of the real ones.
+        gap: What is missing.
+        is_unread: Whether it is an include whose tasks cannot be determined without running it.
+        is_settled_inside: Whether it is an include that only might have chosen another file or role.
+    """
+
+    step: Step
+    gap: str
+    is_unread: bool = False
+    is_settled_inside: bool = False
+
+
+class Loaded:
+    """The tasks that a plan has loaded. Create it before `OpenTasks` loads more."""
+
+    def __init__(self, project: Project) -> None:
+        loader = project.loader
+        self.tasks = [task for task in loader.tasks.values() if not task.implicit]
+        sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
+        self.handlers = dict.fromkeys(task for blocks in sections for task in walk(blocks))
+        self.addresses = {stable_address(task.address) for task in self.tasks}
+        self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
+
+    def include_of(self, address: str) -> tuple[str, str] | None:
+        """Return the innermost include around `address`, and the address of the file or role that it has loaded."""
+        parts = address.split(SEPARATOR) if self.includes else []
+        for end in range(len(parts) - 1, 0, -1):
+            include = stable_address(SEPARATOR.join(parts[:end]) + SEPARATOR).removesuffix(SEPARATOR)
+            if include in self.includes:
+                return include, SEPARATOR.join(parts[: end + 1])
+        return None
+
+
+class OpenTasks:
+    """The open tasks of `plan`, whose evaluations are in `trace`.
+
+    `limit` and `sources` say how `--limit` and the inventory's sources have left the inputs incomplete, if they have.
+    """
+
+    def __init__(self, project: Project, plan: Plan, trace: Trace, loaded: Loaded, *, limit: str, sources: str) -> None:
+        self._loader, self._plan, self._trace, self._loaded, self._limit = project.loader, plan, trace, loaded, limit
+        self._wishes = wishes = Wishes(project, trace, limit=limit, sources=sources)
+        self._included: dict[Task, list[tuple[Task, bool]]] = {}
+        self._by_host: dict[str, list[OpenTask]] = {}
+        self._stand_ins: dict[tuple[Task, str], list[OpenTask]] = {}
+        self._gaps: dict[Evaluation, str] = {}
+        self._play_gaps: dict[int, str] = {}  # why a host that is not in a play may belong in it
+        steps = (step for host in plan.hosts.values() for step in host.steps)
+        self._list_options = {(step.address, name) for step in steps for name in _options_with_lists(step)}
+        self._evaluated = {evaluation.task for evaluation in trace.evaluations}
+        self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)  # see `Trace`
+        if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
+            wishes.groups = wishes.groups or limit
+        plays = list(self._loader.plays.values())
+        for evaluation in (*trace.evaluations, None):
+            while plays and (evaluation is None or plays[0].id <= evaluation.task.play_id):
+                play = plays.pop(0)
+                self._play_gaps[play.id] = wishes.groups or wishes.play_doubt(play, play.hosts)
+            if evaluation is not None:
+                self._add(evaluation)
+
+    def _may_regroup_elsewhere(self, task: Task) -> bool:
+        return traits_of(task.resolved_action).regroups or (task.kind in _INCLUDES and task not in self._evaluated)
+
+    def _add(self, evaluation: Evaluation) -> None:
+        """Find the gap of `evaluation`, and pass it on to the variables and groups that the task sets or would set."""
+        task, wishes = evaluation.task, self._wishes
+        play = self._loader.plays[task.play_id]
+        if play.vars_files and not evaluation.setback:
+            known = evaluation._replace(setback=wishes.play_doubt(play, play.vars_files))
+        else:
+            known = evaluation
+        gap = self._gaps[evaluation] = self._gap_of(known)
+        if not gap:
+            return
+        affected = [task]
+        if task.kind is TaskKind.META:  # it has ended a host, a role or the play
+            wishes.play_hosts = wishes.play_hosts or gap
+            affected = [other for other in self._loaded.tasks if other.play_id == play.id and other.id > task.id]
+        elif task.kind in _INCLUDES and evaluation.is_skipped:
+            affected = [inner for inner, _ in self._with_included(task)]
+            wishes.add_results(affected)
+        for each in affected:
+            names = (*names_set_by(each), *self._trace.variables.get(each, ()))
+            wishes.variables |= {name: f"`{name}` comes from '{each.label}', and {gap}" for name in names}
+            if traits_of(each.resolved_action).regroups:
+                wishes.groups = wishes.groups or f"'{each.label}' changes the groups, and {gap}"
+            elif _loads_any_name(each) and evaluation.unfinished is not Verdict.CONTINGENT:
+                wishes.all_variables = wishes.all_variables or f"'{each.label}' loads variables, and {gap}"
+
+    def _gap_of(self, evaluation: Evaluation) -> str:
+        task = evaluation.task
+        if evaluation.unfinished is not None:
+            return _UNFINISHED[evaluation.unfinished]
+        if evaluation.false_condition is not None:  # whatever the other conditions say, this one skips the task
+            deciding = [each for each in task.when if str(each) == evaluation.false_condition]
+            return self._wishes.doubt(evaluation, deciding or task.when, None)
+        row = traits_of(task.resolved_action)
+        sets_variables = row.layer in ("set_facts", "include_vars") or row.regroups
+        if sets_variables and task.run_once and self._limit:
+            return self._limit
+        options = {
+            name: value
+            for name, value in task.args.items()
+            if sets_variables or task.kind in _INCLUDES or self._is_naming(task, name)
+        }
+        ran_whole = task.loop is None and not (evaluation.is_skipped or sets_variables or task.kind is TaskKind.META)
+        conditions = () if ran_whole else (*task.when, *(task.loop_control.break_when if task.loop_control else ()))
+        if task.loop_with in ("lines", "pipe"):
+            return "it loops over the output of a command"
+        if task.loop_with == "inventory_hostnames" and (gap := self._limit or self._wishes.groups):
+            return gap
+        return self._wishes.doubt(evaluation, conditions, [task.loop, options, task.delegate_to])
+
+    def _is_naming(self, task: Task, option: str) -> bool:
+        if option == "src":  # the name of an archive or patch is part of its identity, and a tree has many files
+            return traits_of(task.resolved_action).name in ("unarchive", "patch", "synchronize")
+        return option in _NAMING_OPTIONS or (task.address, option) in self._list_options
+
+    def of(self, host: str) -> list[OpenTask]:
+        """Return the tasks that are open on `host`."""
+        if host not in self._by_host:
+            steps = self._plan.hosts.get(host, HostPlan()).steps
+            found = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
+            self._by_host[host] = [*found, *self.stand_ins(host)]
+        return self._by_host[host]
+
+    def stand_ins(self, host: str) -> Iterator[OpenTask]:
+        """Yield a stand-in for each task that is open on `host`, and for the tasks that it may include."""
+        for task, gap, has_run in (each for each in self._with_gaps(host) if each[1]):
+            if has_run and task.loop is None and task.kind in _INCLUDES:
+                yield OpenTask(_stand_in(task), gap, is_unread=True, is_settled_inside=True)
+                continue
+            if (task, gap) not in self._stand_ins:
+                tasks = [(task, False)] if task in self._loaded.handlers else self._with_included(task)
+                self._stand_ins[task, gap] = [
+                    OpenTask(replace(_stand_in(each), handler=task in self._loaded.handlers), gap, is_unread)
+                    for each, is_unread in tasks
+                ]
+            yield from self._stand_ins[task, gap]
+
+    def _with_gaps(self, host: str) -> Iterator[tuple[Task, str, bool]]:
+        """Yield each task that is open on `host`, its gap, and whether it has run there."""
+        evaluations, plays = self._trace.by_host.get(host, {}), self._plan.hosts.get(host, HostPlan()).plays
+        for evaluation in evaluations.values():
+            if self._gaps[evaluation] and evaluation.task not in self._loaded.handlers:
+                yield evaluation.task, self._gaps[evaluation], not (evaluation.is_skipped or evaluation.unfinished)
+        entered, uses = entered_by(evaluations), {_role_use(each.task) for each in evaluations.values()}
+        was_cut_short = host in self._trace.failures or self._has_ended_early
+        for task in self._loaded.tasks:
+            is_in_play = self._loader.plays[task.play_id].address in plays
+            if task in self._loaded.handlers:
+                yield task, "it runs only when it is notified", False
+            elif task.address in evaluations or task.kind is TaskKind.META:
+                continue
+            elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
+                yield task, self._gap_of_run_once(task), False
+            elif not is_in_play:
+                if gap := self._play_gaps[task.play_id]:
+                    yield task, f"its host is not in the play, but {gap}", False
+            elif task.role is None or _role_use(task) not in uses:  # a role that is listed twice runs once
+                include = self._loaded.include_of(task.address)
+                if include is None or include[1] in entered or was_cut_short:
+                    yield task, _NOT_REACHED, False
+
+    def _gap_of_run_once(self, task: Task) -> str:
+        """Return the gap of a `run_once` task on the hosts that did not run it."""
+        own = [each for each in self._trace.evaluations if each.task is task]
+        is_off = all(each.is_skipped and not self._gaps[each] for each in own)
+        return self._limit or ("" if is_off else "it has `run_once`, and was evaluated on another host")
+
+    def _with_included(self, task: Task, outer: tuple[str, ...] = ()) -> list[tuple[Task, bool]]:
+        """Return `task` and the tasks that it includes, each with whether it is an include that cannot be read.
+
+        The ledger may have recorded those tasks under other addresses. `outer` stops an include that includes itself.
+        """
+        if task.kind not in _INCLUDES or task.origin.shown in outer:
+            return [(task, False)]
+        if task not in self._included:
+            tasks = self._load(task)
+            inner = (pair for each in tasks or () for pair in self._with_included(each, (*outer, task.origin.shown)))
+            self._included[task] = [(task, tasks is None), *inner]
+        return self._included[task]
+
+    def _load(self, include: Task) -> list[Task] | None:
+        args = include.args
+        name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
+        options = {key: args[key] for key in ("tasks_from",) if key in args}
+        if not isinstance(name, str) or any(map(is_template, (name, *options.values()))):
+            return None
+        try:
+            if include.kind is TaskKind.INCLUDE_ROLE:
+                return list(walk(self._loader.load_role(name, include, **options)[1]))
+            return list(walk(self._loader.load_tasks(name, include)))
+        except AuthorError:
+            return None
+
+
+def entered_by(addresses: Iterable[str]) -> set[str]:
+    """Return `addresses`, and those of the plays, roles, includes and files around them."""
+    paths = (address.split(SEPARATOR) for address in addresses)
+    return {SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
+
+
+def _loads_any_name(task: Task) -> bool:
+    is_loader = traits_of(task.resolved_action).layer in ("set_facts", "include_vars")
+    return is_loader and task.kind not in _INCLUDES and sets_any_name(task)
+
+
+def _role_use(task: Task) -> Any:
+    return task.role and (task.play_id, task.origin, task.role.identity, task.include_params and task.address)
+
+
+def _options_with_lists(step: Step) -> Iterator[str]:
+    return (name for name, value in (step.arguments or {}).items() if is_list(value))
+
+
+def _gap_of_step(step: Step) -> str:
+    if step.verdict in _UNFINISHED or step.open_ended:
+        return _UNFINISHED.get(step.verdict, _UNFINISHED[Verdict.UNDECIDED])
+    return "" if any(step.resources) else "it does not say what it manages"
+
+
+def _stand_in(task: Task) -> Step:
+    """Return a step for `task`. Each argument is reduced to its literal end: `{{ dir }}/a.conf` becomes `/a.conf`."""
+    suffixes = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
+    # Without a path or name, a `run_once` task would resemble every task with its module on the other hosts.
+    is_vague = task.run_once and not any(map(suffixes.get, ("dest", "path", "name")))
+    route = {"ansible_become_user": task.become_user} if isinstance(task.become_user, str) else {}
+    action = "" if is_vague else task.resolved_action
+    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=suffixes, route=route)

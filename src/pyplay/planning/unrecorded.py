@@ -1,0 +1,66 @@
+"""Warn when a plain run changes a stack that the ledger knows. The ledger will take those changes for drift."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import closing, contextmanager, suppress
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.playbook.action_table import traits_of
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+    from pyplay.contract.messages import TaskResult
+    from pyplay.engine.context import Observer
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.playbook.model import Task
+    from pyplay.run.project import Project
+
+_PATIENCE = 5.0  # seconds
+
+
+class _ChangeWatch:
+    """An observer that forwards to `observer`, and notes whether a task has changed a resource."""
+
+    def __init__(self, observer: Observer) -> None:
+        self._observer, self.has_changed = observer, False
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._observer, name)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        if result.changed and not result.check_mode and traits_of(task.resolved_action).may_manage:
+            self.has_changed = True
+        self._observer.result_received(iterator, task, result)
+
+
+@contextmanager
+def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Observer]:
+    """Yield the observer to use in place of `observer`, and warn after the block if there is reason to."""
+    watch = _ChangeWatch(observer)
+    yield cast("Observer", watch)
+    known: list[str] = []
+    if watch.has_changed:
+        # A daemon thread, because a database that hangs must not hold up the exit.
+        reader = threading.Thread(target=_find_stack, args=(project, known), daemon=True)
+        reader.start()
+        reader.join(_PATIENCE)
+    for stack in known[:1]:
+        message = f"this run has changed resources of the stack {stack}, but the ledger has not recorded that"
+        hint = (
+            "until the next `pyplay apply`, the changes count as drift, and prune and destroy leave those resources; "
+            "to record plain runs too, set `ledger = always` under [pyplay]"
+        )
+        project.warn(Diagnostic("unrecorded-run", message, help=hint, severity=Severity.WARNING))
+
+
+def _find_stack(project: Project, known: list[str]) -> None:
+    from pyplay.ledger.projects import has_resources  # noqa: PLC0415  # only a run that changes something reads it
+    from pyplay.planning.record.opening import open_ledger, stack_of  # noqa: PLC0415
+
+    with suppress(AuthorError), closing(open_ledger(project)) as ledger:
+        if has_resources(ledger, stack := stack_of(project)):
+            known.append(stack)

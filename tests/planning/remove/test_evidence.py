@@ -1,0 +1,164 @@
+"""A prune removes only on evidence, and says what that is, or what is missing."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NOT_ASKED_FOR, TASK_IS_GONE, Evidence, judge
+
+
+@pytest.mark.parametrize(
+    ("evidence", "has_ended", "reason"),
+    [
+        (Evidence(), False, "its task was not reached"),
+        (Evidence(task_exists=False), True, TASK_IS_GONE),
+        (Evidence(is_evaluated=True), True, NOT_ASKED_FOR),
+        (Evidence(is_in_play=False, has_same_sources=True), True, HOST_HAS_LEFT),
+        (Evidence(is_in_play=False, is_evaluated=True), False, "it was recorded without its inventory sources"),
+        (Evidence(gap="missing", task_exists=False), False, "missing"),
+        (Evidence(gap="missing", is_evaluated=True), False, "missing"),
+        (Evidence(gap="missing", is_in_play=False, has_same_sources=True), False, "missing"),
+    ],
+)
+def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
+    assert judge(evidence) == (has_ended, reason)
+
+
+def copy(name, **keywords):
+    return {"name": name, "copy": {"dest": f"{{{{ playbook_dir }}}}/t/{name}", "content": "x"}, **keywords}
+
+
+def write(pyplay, *plays):
+    pyplay.write(
+        {"t/.keep": "", "site.yml": json.dumps([{"hosts": "all", "gather_facts": False} | each for each in plays])}
+    )
+
+
+def apply(pyplay, *words):
+    done = pyplay("apply", "site.yml", "-clocal", "--auto-approve", *words)
+    assert done.code == 0, done
+    return done.out
+
+
+def judged(pyplay, *words):
+    """Return the fate and the evidence of each file that a prune lists."""
+    done = pyplay("plan", "site.yml", "-clocal", "--prune", "--json", *words)
+    removals = (each for group in json.loads(done.out)["orphans"]["groups"] for each in group["removals"])
+    return {each["id"].rpartition("/")[2]: f"{each['fate']}: {each['evidence']}" for each in removals}
+
+
+def check(found, expected):
+    assert found.keys() == expected.keys()
+    assert {name: text for name, text in found.items() if expected[name] not in text} == {}
+    assert {name for name in found if found[name].startswith("remove")} == {
+        name for name in expected if expected[name] in (TASK_IS_GONE, NOT_ASKED_FOR, HOST_HAS_LEFT)
+    }
+
+
+def test_only_wishes_are_evidence(pyplay):
+    conditions = {
+        "wish": ("on", NOT_ASKED_FOR),
+        "decided": (["probe.stat.exists", "on"], NOT_ASKED_FOR),
+        "result": ("on or not probe.stat.exists", "`probe` holds the host's state"),
+        "derived": ("on or derived", "`derived` comes from 'set_fact'"),
+        "fact": ("on or hidden", "the fact `packages` is the host's state"),
+        "ungathered": ("on or ansible_os_family is defined", "facts were not gathered"),
+        "lookup": ("on or lookup('fileglob', '/nowhere/*') | length > 0", "may read the host's state"),
+    }
+    tasks = [
+        {"stat": {"path": "/"}, "register": "probe"},
+        {"set_fact": {"derived": "{{ not probe.stat.exists }}"}},
+        *(copy(name, when=condition) for name, (condition, _) in conditions.items()),
+        copy("{{ 'named' if on and probe.stat.exists else 'other' }}") | {"name": "named"},
+        {"meta": "end_host", "when": "not on"},
+        copy("unreached"),
+    ]
+    variables = {"hidden": "{{ 'x' in ansible_facts.packages | default([]) }}"}
+    write(pyplay, {"tasks": [{"file": {"path": "t/deleted", "state": "directory"}}, *tasks], "vars": variables})
+    apply(pyplay, "-ia,", "-e", "{'on': true}")
+    write(pyplay, {"tasks": tasks, "vars": variables})
+    expected = {name: evidence for name, (_, evidence) in conditions.items()}
+    expected |= {"named": "`probe` holds", "unreached": "it was not reached", "deleted": TASK_IS_GONE}
+    check(judged(pyplay, "-ia,", "-e", "{'on': false}"), expected)
+
+
+def test_the_kind_of_machine_selects_among_wishes(pyplay):
+    pyplay.write({"Linux.yml": "names: [a, b]", "Darwin.yml": "names: [a, b]"})
+    tasks = [{"include_vars": "{{ ansible_facts['system'] }}.yml"}, copy("{{ item }}", loop="{{ names }}")]
+    write(pyplay, {"gather_facts": True, "gather_subset": "min", "tasks": tasks})
+    apply(pyplay, "-ia,")
+    pyplay.write({"Linux.yml": "names: [a]", "Darwin.yml": "names: [a]"})
+    check(judged(pyplay, "-ia,"), {"b": NOT_ASKED_FOR})
+
+
+@pytest.mark.parametrize(
+    ("play", "missing"),
+    [
+        ({"pre_tasks": [{"include_vars": "names.yml", "ignore_errors": True}]}, "was ignored or rescued"),
+        ({"pre_tasks": [{"block": [{"include_vars": "names.yml"}], "rescue": [{"debug": {}}]}]}, "ignored or rescued"),
+        ({"pre_tasks": [{"include_vars": "names.yml", "when": "'names.yml' is exists"}]}, "loads variables"),
+        ({"vars_files": ["names.yml"]}, "the vars file names.yml was not read"),
+    ],
+    ids=["ignored", "rescued", "skipped", "vars_files"],
+)
+def test_a_list_that_was_not_loaded_is_not_empty(pyplay, play, missing):
+    pyplay.write({"names.yml": "names: [a]"})
+    write(pyplay, play | {"tasks": [copy("{{ item }}.conf", loop="{{ names | default([]) }}")]})
+    apply(pyplay, "-ia,")
+    (pyplay.root / "names.yml").unlink()
+    check(judged(pyplay, "-ia,"), {"a.conf": missing})
+
+
+def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
+    both = "-ihosts", "-igroups.sh"
+    pyplay.write({"hosts": "a\n", "groups.sh": """#!/bin/sh\necho '{"web": ["a"], "_meta": {"hostvars": {}}}'"""})
+    write(pyplay, {"hosts": "web", "tasks": [copy("served")]})
+    apply(pyplay, *both)
+    apply(pyplay, "-ihosts")
+    check(judged(pyplay, "-ihosts"), {"served": "the inventory source groups.sh, which is not in use"})
+    pyplay.write({"groups.sh": "#!/bin/sh\nexit 1"})
+    write(pyplay, {"name": "Renamed", "hosts": "web", "tasks": [copy("served")]})
+    check(judged(pyplay, *both), {"served": "groups.sh could not be read"})
+    pyplay.write({"groups.sh": """#!/bin/sh\necho '{"web": [], "_meta": {"hostvars": {}}}'"""})
+    write(pyplay, {"hosts": "web", "tasks": [copy("served")]})
+    check(judged(pyplay, *both), {"served": HOST_HAS_LEFT})
+
+
+def test_a_limit_retires_nothing(pyplay):
+    grouping = {"tasks": [{"group_by": {"key": "all_up"}}, {"set_fact": {"ready": True}}]}
+    loops = {
+        "play": "{{ ansible_play_hosts }}",
+        "group": "{{ groups.all_up }}",
+        "vars": "{{ hostvars | dict2items | selectattr('value.ready', 'defined') | map(attribute='key') }}",
+        "wish": "{{ wanted }}",
+    }
+    tasks = [copy(f"{{{{ inventory_hostname }}}}{{{{ item }}}}.{name}", loop=loop) for name, loop in loops.items()]
+    write(pyplay, grouping, {"tasks": tasks})
+    apply(pyplay, "-ia,b,", "-e{'wanted': [a, b]}")
+    expected = {f"ab.{name}": "--limit leaves out" for name in loops} | {"ab.wish": NOT_ASKED_FOR}
+    check(judged(pyplay, "-ia,b,", "-e{'wanted': [a]}", "--limit=a"), expected)
+
+
+def test_a_role_that_is_listed_twice_hides_no_orphan(pyplay):
+    pyplay.write({"roles/base/tasks/main.yml": json.dumps([copy("{{ 'base' }}")])})
+    write(pyplay, {"roles": ["base", "base"], "tasks": [copy("deleted")]})
+    apply(pyplay, "-ia,")
+    write(pyplay, {"roles": ["base", "base"]})
+    check(judged(pyplay, "-ia,"), {"deleted": TASK_IS_GONE})
+
+
+def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
+    pyplay.write({"more.yml": json.dumps([copy("{{ inventory_hostname }}")])})
+    write(pyplay, {"tasks": [{"include_tasks": "more.yml", "when": "inventory_hostname in wanted"}]})
+    apply(pyplay, "-ia,b,", "-ewanted=ab")
+    check(judged(pyplay, "-ia,b,", "-ewanted=a"), {"b": NOT_ASKED_FOR})
+
+
+def test_nothing_is_pruned_where_the_apply_has_skipped_a_change(pyplay):
+    write(pyplay, {"tasks": [copy("old")]})
+    apply(pyplay, "-ia,")
+    write(pyplay, {"tasks": [{"block": [{"command": "false"}, copy("new")], "rescue": [{"debug": {}}]}]})
+    assert "Nothing was pruned for a" in apply(pyplay, "-ia,", "--prune")
+    assert (pyplay.root / "t/old").exists()

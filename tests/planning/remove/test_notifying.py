@@ -1,0 +1,44 @@
+"""A prune runs the handlers of what it removes. Undo and destroy only name them."""
+
+from __future__ import annotations
+
+import json
+
+
+def write(pyplay, sites, handlers, notify=("Reload", "Tell")):
+    tasks = [
+        {"set_fact": {"log": "{{ playbook_dir }}/log"}},
+        {"copy": {"dest": "sites/{{ item }}", "content": ""}, "loop": sites, "notify": notify},
+    ]
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": handlers}
+    pyplay.write({"sites/.keep": "", "site.yml": json.dumps([play])})
+
+
+RELOAD = {"name": "Reload the server", "listen": "Reload", "shell": "test ! -e broken && echo $(ls sites) >>{{ log }}"}
+TELL = {"name": "Tell", "debug": {}}
+APPLY = "apply", "site.yml", "--auto-approve", "--prune"
+
+
+def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay):
+    write(pyplay, ["a", "b", "c"], [RELOAD, TELL])
+    pyplay(*APPLY)
+    write(pyplay, ["a"], [RELOAD], ["Reload"])
+    done = pyplay(*APPLY)
+    assert "! handler: Reload  [runs after the removals]" in done.out, done
+    assert ". handler: Tell  [is not run" in done.out
+    assert "Ran the handler Reload the server on localhost." in done.out
+    pyplay(*APPLY)
+    assert ". handler: Reload  [is not run" in pyplay("destroy", "site.yml", "--auto-approve").out
+    assert (pyplay.root / "log").read_text() == "a b c\na\n"
+
+
+def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
+    write(pyplay, ["a", "b"], [RELOAD, TELL])
+    pyplay(*APPLY)
+    write(pyplay, ["a"], [RELOAD, TELL])
+    pyplay.write({"broken": ""})
+    done = pyplay(*APPLY)
+    assert (done.code, "The handler Reload the server failed on localhost" in done.out) == (2, True), done
+    (pyplay.root / "broken").unlink()
+    assert pyplay(*APPLY).code == 0
+    assert (pyplay.root / "log").read_text() == "a b\na\n"
