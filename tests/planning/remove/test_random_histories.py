@@ -1,0 +1,245 @@
+"""A project is edited, meets accidents, and is planned, applied, pruned, undone and destroyed. A model judges the disk.
+
+PYPLAY_EXAMPLES sets the number of examples of the slow test; `--hypothesis-profile=explore` draws new ones.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import socket
+import tempfile
+from collections import defaultdict
+from pathlib import Path
+
+import pytest
+from command_line import CommandLine
+from edited_project import EDITS, HOSTS, KINDS, PLAYBOOKS, Project
+from hypothesis import HealthCheck, Phase, note, settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
+
+ACCIDENTS = ("source", "forgotten source", "ignored", "rescued", "limit", "dead", "kill")
+NUMBERS = st.integers(0, 20)
+CHANGES = st.lists(
+    st.tuples(st.sampled_from((*EDITS, "delete", "item", "by hand")), NUMBERS, NUMBERS), min_size=1, max_size=4
+)
+STACKS = st.sampled_from((PLAYBOOKS[0], PLAYBOOKS[0], *PLAYBOOKS))
+
+
+def counted(out, heading, *verbs):
+    line = next((line for line in out.splitlines() if line.startswith(heading)), "")
+    return sum(int(count) for count, verb in re.findall(r"(\d+) (\w+)", line) if verb in verbs)
+
+
+class History(RuleBasedStateMachine):
+    """The model knows only what the disk has shown. It makes no demand where that leaves the ledger's state open.
+
+    Attributes:
+        written: The content that an apply has last given each resource that an apply has created.
+        theirs: The resources that something else has created, before any apply knew of them.
+        known: The resources that the ledger may know.
+        claims: By stack, the resources that it certainly claims.
+        possible_claims: The same for those that it may claim.
+        disturbed: The resources that something else has changed since an apply has last seen to them.
+        last_run: What the last apply has changed, with the contents before and after.
+    """
+
+    def __init__(self):
+        super().__init__()
+        self.directory, self.closed = tempfile.TemporaryDirectory(), socket.socket()
+        self.closed.bind(("127.0.0.1", 0))
+        self.pyplay, self.project = CommandLine(Path(self.directory.name).resolve()), Project()
+        self.pyplay.write({f"hosts/{host}/list": "theirs\n" for host in HOSTS})
+        self.hosts = self.pyplay.root / "hosts"
+        self.written, self.theirs, self.known, self.disturbed = (
+            {},
+            {f"{host}/list:theirs" for host in HOSTS},
+            set(),
+            set(),
+        )
+        self.claims, self.possible_claims, self.last_run = defaultdict(set), defaultdict(set), {}
+
+    def teardown(self):
+        self.closed.close()
+        self.directory.cleanup()
+
+    def disk(self):
+        files = {str(path.relative_to(self.hosts)): path.read_text() for path in self.hosts.glob("*/*")}
+        return {f"{host}/list:{line}": "" for host in HOSTS for line in files.pop(f"{host}/list").splitlines()} | files
+
+    def change(self, changes):
+        for edit, which, how in changes:
+            if edit != "by hand":
+                self.project.edit(edit, which, how)
+            elif files := sorted(name for name in self.disk() if ":" not in name):
+                name = files[which % len(files)]
+                self.disturbed.add(name)
+                if how % 2:
+                    (self.hosts / name).write_text("by hand")
+                else:
+                    (self.hosts / name).unlink()
+                    self.theirs.discard(name)
+                    self.written.pop(name, None)
+
+    def run(self, stack, *words, accident=""):
+        """Run a command. Return how it ended, and what it has changed, with the contents before and after."""
+        self.project.write(self.pyplay, stack, accident, self.closed.getsockname()[1])
+        inventory = ["-ihosts.ini"] + ["-igroups.sh"] * (accident != "forgotten source")
+        before = self.disk()
+        done = self.pyplay(*words, *inventory, *["--limit=!two"] * (accident == "limit"))
+        note(f"$ {words} {accident}\n{done.out}{done.err}")
+        after = self.disk()
+        changed = {
+            name: (before.get(name), after.get(name)) for name in before | after if before.get(name) != after.get(name)
+        }
+        assert done.code != 250, "a crash"
+        for name in (name for name, (_, new) in changed.items() if new is None):
+            assert name not in self.theirs, f"{name} was removed, but pyplay has not made it"
+            assert self.written.pop(name, before[name]) == before[name], f"{name} was removed with someone's changes"
+            for known in (self.known, *self.claims.values()):
+                known.discard(name)
+        return done, changed
+
+    def check_summary(self, done, changed):
+        created = sum(old is None for old, _ in changed.values())
+        removed = sum(new is None for _, new in changed.values())
+        reverted = [
+            counted(done.out, heading, verb) for verb in ("removed", "restored") for heading in ("Pruned:", "Done:")
+        ]
+        assert sum(reverted[:2]) == removed, "the count of removals is wrong"
+        assert counted(done.out, "Applied:", "created", "updated") + sum(reverted[2:]) == len(changed) - removed
+        assert counted(done.out, "Applied:", "created") <= created
+
+    def check_wishes_are_kept(self, changed, wanted):
+        lost = [name for name in wanted if name in changed and changed[name][1] is None]
+        assert not lost, f"the project still asks for {lost}"
+
+    def of_other_stack(self, stack):
+        other = PLAYBOOKS[stack == PLAYBOOKS[0]]
+        return self.claims[other] & self.project.wants(other).keys(), self.claims[other] | self.possible_claims[other]
+
+    def check_nothing_is_left(self, stack, wanted):
+        """Check that what only `stack` has claimed is gone, unless it is `wanted`, or is not as an apply left it."""
+        disk, ended = self.disk(), self.claims[stack] - wanted - self.of_other_stack(stack)[1]
+        left = [name for name in ended if name in self.written and disk.get(name) == self.written[name]]
+        assert not left, f"a fresh host would not have {left}"
+        for name in self.possible_claims[stack] - wanted:
+            self.written.pop(name, None)  # it may have been forgotten
+        self.claims[stack] &= wanted
+        self.possible_claims[stack] &= wanted
+
+    def applied(self, stack, *words, accident=""):
+        wanted, (shared, possibly_shared) = self.project.wants(stack), self.of_other_stack(stack)
+        done, changed = self.run(stack, "apply", stack, "--auto-approve", *words, accident=accident)
+        self.check_wishes_are_kept(changed, wanted.keys() | shared)
+        if accident != "kill":
+            self.check_summary(done, changed)
+        for name, (old, new) in changed.items():
+            if new is not None and (name in self.written or (old is None and name not in self.known)):
+                self.written[name] = new
+        self.last_run = changed
+        self.known |= wanted.keys() | changed.keys() & self.disk().keys()
+        self.possible_claims[stack] |= wanted.keys() | changed.keys()
+        self.claims[stack] -= possibly_shared - wanted.keys()  # even without --prune, such a claim is given up
+        if accident:
+            return
+        assert done.code == 0
+        disk, applied = self.disk(), {name for name in wanted if name in changed or not self.project.is_guarded(name)}
+        assert wanted.keys() <= disk.keys()
+        assert {name: disk[name] for name in applied} == {name: wanted[name] for name in applied}
+        self.claims[stack] |= applied
+        self.disturbed -= applied
+        if words:
+            self.check_nothing_is_left(stack, wanted.keys())
+
+    @initialize(tasks=st.lists(st.tuples(st.integers(0, len(KINDS) - 1), NUMBERS), min_size=2, max_size=4))
+    def first_apply(self, tasks):
+        self.change(("add", *task) for task in tasks)
+        self.applied(PLAYBOOKS[0])
+
+    @rule(changes=CHANGES, stack=STACKS)
+    def prune(self, changes, stack):
+        self.change(changes)
+        self.applied(stack, "--prune", "--max-prune=0")
+
+    @rule(changes=CHANGES, stack=STACKS, accident=st.sampled_from(ACCIDENTS))
+    def prune_in_an_accident(self, changes, stack, accident):
+        self.change(changes)
+        self.applied(stack, "--prune", "--max-prune=0", accident=accident)
+
+    @rule(changes=CHANGES, stack=STACKS, accident=st.sampled_from(("", "", "", *ACCIDENTS)))
+    def apply_and_look_for_drift(self, changes, stack, accident):
+        self.change(changes)
+        self.applied(stack, accident=accident)
+        if not accident and self.claims[stack]:
+            done, changed = self.run(stack, "drift", "--json")
+            drifted = [each["id"] for host in json.loads(done.out)["hosts"].values() for each in host["drifted"]]
+            files = {os.path.relpath(name.partition("#")[0], self.hosts) for name in drifted}
+            assert (files - {name.partition(":")[0] for name in self.disturbed}, changed) == (set(), {})
+
+    @rule(changes=CHANGES, stack=STACKS)
+    def plan(self, changes, stack):
+        self.change(changes)
+        done, changed = self.run(stack, "plan", stack, "--prune", "--max-prune=0", "--json")
+        document, wanted = json.loads(done.out), self.project.wants(stack)
+        totals, missing = document["totals"], len(wanted.keys() - self.disk().keys())
+        assert not changed
+        assert totals["create"] <= missing <= totals["create"] + totals["unsettled"] + totals["undecided"]
+        for removal in (removal for group in document["orphans"]["groups"] for removal in group["removals"]):
+            assert removal["evidence"]
+            assert removal["fate"] == "keep" or os.path.relpath(removal["id"], self.hosts) not in wanted
+
+    @rule(changes=CHANGES, stack=STACKS)
+    def plain_run(self, changes, stack):
+        self.change(changes)
+        done, changed = self.run(stack, stack)
+        assert done.code == 0
+        assert "ledger = always" in done.out + done.err or not (changed and self.claims[stack])
+        self.theirs |= {name for name, (old, _) in changed.items() if old is None and name not in self.known}
+        self.disturbed |= changed.keys()
+
+    @rule(changes=CHANGES, stack=STACKS)
+    def apply_and_undo(self, changes, stack):
+        self.change(changes)
+        disturbed = set(self.disturbed)
+        self.applied(stack)
+        done, changed = self.run(stack, "undo", "last", "--auto-approve")
+        self.check_summary(done, changed)
+        assert changed == {name: (new, old) for name, (old, new) in self.last_run.items()}
+        assert done.code == (0 if self.last_run else 5)
+        for name in changed:
+            self.written.pop(name, None)
+            self.claims[stack].discard(name)
+        self.known |= changed.keys() & self.possible_claims[stack] & disturbed
+        self.disturbed |= disturbed & changed.keys()
+
+    @rule(stack=STACKS)
+    def destroy(self, stack):
+        done, changed = self.run(stack, "destroy", stack, "--auto-approve")
+        assert done.code == 0
+        self.check_wishes_are_kept(changed, self.of_other_stack(stack)[0])
+        self.check_summary(done, changed)
+        self.check_nothing_is_left(stack, set())
+
+
+def explore(examples):
+    limits = settings(
+        max_examples=examples,
+        stateful_step_count=4,
+        deadline=None,
+        phases=[Phase.generate],  # shrinking would take hours
+        suppress_health_check=list(HealthCheck),
+    )
+    run_state_machine_as_test(History, settings=limits)
+
+
+@pytest.mark.long
+def test_a_few_histories():
+    explore(5)
+
+
+@pytest.mark.slow
+def test_many_histories():
+    explore(int(os.environ.get("PYPLAY_EXAMPLES", "100")))

@@ -1,0 +1,152 @@
+"""A small project that can be edited at random, and what it asks of its hosts.
+
+Each host is a directory. A resource is `HOST/FILE`, or `HOST/list:LINE` for a line of the file `list`.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import sys
+from dataclasses import dataclass, field, replace
+
+HOSTS = ("one", "two", "three")
+PLAYBOOKS = ("site.yml", "more.yml")
+KINDS = ("file", "guarded", "listed", "from_inventory", "from_file", "lines", "peers")
+PLACES = ("play", "role", "include")
+EDITS = ("add", "delete", "rename", "move", "item", "switch", "content", "host", "role", "playbook", "play")
+_KILL = """import json, os, sqlite3
+for (body,) in sqlite3.connect('.pyplay/ledger.db').execute('SELECT body FROM pyplay_holders').fetchall():
+    os.kill(json.loads(body)['pid'], 9)
+"""
+
+
+@dataclass(frozen=True)
+class Task:
+    key: str  # it names the task's resources, and never changes
+    kind: str
+    place: str = "play"
+    playbook: str = PLAYBOOKS[0]
+    renamings: int = 0
+    version: int = 0
+    items: frozenset[str] = frozenset("xy")
+    is_on: bool = True
+
+    def wants(self, host, play_hosts):
+        """Return the content of each resource that the task asks for on `host`."""
+        if self.kind == "guarded":
+            return {f"{host}/it.{self.key}": "0"}
+        if not self.is_on:
+            return {}
+        if self.kind in ("lines", "peers"):
+            return {
+                f"{host}/list:{self.key} {item}": "" for item in (self.items if self.kind == "lines" else play_hosts)
+            }
+        return {
+            f"{host}/{item}.{self.key}": str(self.version) for item in (["it"] if self.kind == "file" else self.items)
+        }
+
+    def written(self, accident):
+        """Return the task as it stands in a playbook, after those that it needs."""
+        key, name = self.key, {"name": f"{self.key} {self.renamings}"}
+        path = f"{{{{ root }}}}/{'it' if self.kind in ('file', 'guarded') else '{{ item }}'}.{key}"
+        if self.kind == "guarded":
+            guarded = {"copy": {"dest": path, "content": "0"}, "when": f"not found_{key}.stat.exists"}
+            return [{"stat": {"path": path}, "register": f"found_{key}"}, name | guarded]
+        task = name | {"copy": {"dest": path, "content": str(self.version)}, "when": f"on_{key}"}
+        if self.kind in ("lines", "peers"):
+            task = name | {
+                "lineinfile": {"path": "{{ root }}/list", "line": f"{key} {{{{ item }}}}"},
+                "when": f"on_{key}",
+            }
+        loops = {"listed": sorted(self.items), "lines": sorted(self.items), "peers": "{{ ansible_play_hosts }}"}
+        if self.kind != "file":
+            task["loop"] = loops.get(self.kind, f"{{{{ items_{key} | default([]) }}}}")
+        if self.kind != "from_file":
+            return [task]
+        load = {"include_vars": f"{{{{ playbook_dir }}}}/items/{key}.yml"}
+        guard = (
+            {"block": [load], "rescue": [{"debug": {}}]} if accident == "rescued" else load | {"ignore_errors": True}
+        )
+        return [guard, task]
+
+
+@dataclass
+class Project:
+    tasks: list[Task] = field(default_factory=list)
+    members: set[str] = field(default_factory=lambda: set(HOSTS[:2]))  # the first is in the static inventory
+    role_renamings: int = 0
+    play_renamings: int = 0
+    added: int = 0
+
+    def wants(self, playbook):
+        tasks = [task for task in self.tasks if task.playbook == playbook]
+        wanted = (task.wants(host, self.members) for task in tasks for host in self.members)
+        return {name: content for each in wanted for name, content in each.items()}
+
+    def is_guarded(self, resource):
+        return any(task.kind == "guarded" and resource.endswith(f".{task.key}") for task in self.tasks)
+
+    def edit(self, edit, which, how):
+        """Make one of `EDITS`. The numbers `which` and `how` choose among its variants."""
+        if edit == "add":
+            self.added += 1
+            self.tasks.append(Task(f"k{self.added:02}", KINDS[which % len(KINDS)], PLACES[how % len(PLACES)]))
+        elif edit == "host":
+            self.members ^= {HOSTS[1 + which % 2]}
+        elif edit == "play":
+            self.play_renamings += 1
+        elif edit == "role":  # rename it, or delete it
+            self.role_renamings += 1
+            self.tasks = [task for task in self.tasks if how % 2 or task.place != "role"]
+        elif self.tasks and edit == "delete":
+            del self.tasks[which % len(self.tasks)]
+        elif self.tasks:
+            task = self.tasks[which % len(self.tasks)]
+            changes = {
+                "rename": {"renamings": task.renamings + 1},
+                "move": {"place": PLACES[how % len(PLACES)]},
+                "item": {"items": task.items ^ {"xyz"[how % 3]}},
+                "switch": {"is_on": not task.is_on},
+                "content": {"version": task.version + 1},
+                "playbook": {"playbook": PLAYBOOKS[task.playbook == PLAYBOOKS[0]]},
+            }
+            self.tasks[which % len(self.tasks)] = replace(task, **changes[edit])
+
+    def write(self, pyplay, playbook, accident, closed_port):
+        """Write the inventory and `playbook`, as they are during `accident`."""
+        for directory in ("roles", "items"):
+            shutil.rmtree(pyplay.root / directory, ignore_errors=True)
+        tasks, role = [task for task in self.tasks if task.playbook == playbook], f"role{self.role_renamings}"
+        at = {
+            place: [each for task in tasks if task.place == place for each in task.written(accident)]
+            for place in PLACES
+        }
+        kill = [{"command": {"argv": [sys.executable, "-c", _KILL], "chdir": str(pyplay.root)}}] * (accident == "kill")
+        play = {
+            "name": f"Play {self.play_renamings}",
+            "hosts": "web",
+            "gather_facts": False,
+            "vars": {f"on_{task.key}": task.is_on for task in tasks},
+            "roles": [role] * bool(at["role"]),
+            "tasks": [*at["play"], *kill, *[{"include_tasks": "included.yml"}] * bool(at["include"])],
+        }
+        items = {task.key: {f"items_{task.key}": sorted(task.items)} for task in tasks}
+        variables = {
+            name: value for task in tasks if task.kind == "from_inventory" for name, value in items[task.key].items()
+        }
+        groups = {"web": {"hosts": sorted(self.members), "vars": variables}, "_meta": {"hostvars": {}}}
+        dead = f"ansible_connection=ssh ansible_host=127.0.0.1 ansible_port={closed_port}" * (accident == "dead")
+        files = {
+            playbook: json.dumps([play]),
+            f"roles/{role}/tasks/main.yml": json.dumps(at["role"]),
+            "included.yml": json.dumps(at["include"]),
+            "groups.sh": "#!/bin/sh\n" + ("exit 1" if accident == "source" else f"echo '{json.dumps(groups)}'"),
+            "hosts.ini": f"two {dead}\nthree\n[web]\none\n[all:vars]\nansible_connection=local\n"
+            f"ansible_python_interpreter='{sys.executable}'\nroot={{{{ playbook_dir }}}}/hosts/{{{{ inventory_hostname }}}}\n",
+        }
+        if accident not in ("ignored", "rescued"):
+            files |= {
+                f"items/{task.key}.yml": json.dumps(items[task.key]) for task in tasks if task.kind == "from_file"
+            }
+        pyplay.write(files)
