@@ -6,9 +6,8 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Entry, Key, Unreadable
-from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.resources.model import FILE_CONTENT, text_digest
 from pyplay.ledger.resources.undo import PARTS
-from pyplay.remote.module_utils.resources.survey import digest
 from pyplay.source.booleans import read_boolean
 from pyplay.source.shapes import is_list
 
@@ -147,7 +146,7 @@ def is_put_back(
         lines = [line for line in lines if re.search(str(pattern), line + "\n")]
     else:
         lines = [line for line in lines if str(removing.get("search_string") or removing.get("line")) in line]
-    return bool(lines) and digest("\n".join(lines)) == actual.get("content")
+    return bool(lines) and text_digest("\n".join(lines)) == actual.get("content")
 
 
 def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -> str:

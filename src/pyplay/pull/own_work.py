@@ -6,14 +6,13 @@ import os
 import shlex
 import subprocess
 import tempfile
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.remote.module_utils.undo.hooks import fingerprints
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from pathlib import Path
 
 _HINT = "choose another directory, or add --clean"
 
@@ -45,7 +44,6 @@ def _own_work(directory: Path, private_key: str | None) -> Iterator[str]:
         submodules = _output(directory, "git", "submodule", "--quiet", "foreach", "--recursive", "pwd")
         for path in submodules.splitlines():
             yield from _git_work(directory / path, private_key)
-        yield from _added_hooks(directory)
     if (directory / ".hg").exists():
         if _output(
             directory, "hg", "status", "--modified", "--added", "--removed", "--deleted", "--unknown", "--ignored"
@@ -71,6 +69,8 @@ def _git_work(directory: Path, private_key: str | None) -> Iterator[str]:
         yield "files that git does not watch, and changes to them"
     if git("worktree", "list", "--porcelain").count("\nworktree "):
         yield "the records of linked working trees"
+    if (hooks := _hooks(Path(git("rev-parse", "--absolute-git-dir").rstrip("\n")))) and hooks - _template_hooks():
+        yield "git hooks"
     tags = git("for-each-ref", "--format=%(objectname)\t%(refname)", "refs/tags").splitlines()
     unpushed = "rev-list", "--max-count=1", "--ignore-missing", "--all", "--stdin", "--not", "--remotes=origin"
     if not tags and not git(*unpushed):
@@ -84,10 +84,13 @@ def _git_work(directory: Path, private_key: str | None) -> Iterator[str]:
         yield "tags"
 
 
-def _added_hooks(directory: Path) -> Iterator[str]:
-    """Yield a phrase if there are hooks other than those with which git's template begins every repository."""
-    if hooks := set(fingerprints(str(directory)).values()):
-        with tempfile.TemporaryDirectory() as fresh:
-            _output(fresh, "git", "init")
-            if hooks - set(fingerprints(fresh).values()):
-                yield "git hooks"
+def _hooks(git_directory: Path) -> set[tuple[str, bytes]]:
+    paths = (path for path in git_directory.glob("hooks/**/*") if path.is_file() and path.suffix != ".sample")
+    return {(path.name, path.read_bytes()) for path in paths}
+
+
+def _template_hooks() -> set[tuple[str, bytes]]:
+    """Return the hooks with which git begins every repository."""
+    with tempfile.TemporaryDirectory() as fresh:
+        _output(fresh, "git", "init")
+        return _hooks(Path(fresh, ".git"))

@@ -6,6 +6,7 @@ resources that have been applied.
 
 from __future__ import annotations
 
+import hashlib
 from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -22,6 +23,11 @@ The file's path is the first entry of the resource's `writes`.
 """
 DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
 """The attributes that hold SHA-1 digests. They are never shown, since a short secret can be guessed from one."""
+
+
+def text_digest(text: str) -> str:
+    """Return the digest that a host reports for `text`."""
+    return hashlib.sha1(text.encode("utf-8", "surrogateescape"), usedforsecurity=False).hexdigest()
 
 
 class Change(StrEnum):
@@ -76,7 +82,8 @@ class Resource:
             dependency. Only the call that changes such a resource reports it.
         kept: The data needed to undo the change (see `kept.py`). It is secret, and is never compared with a plan.
         contents: For a directory that a plan removes, what it holds (see `contents.py`).
-        members: For an archive in a plan, the `short_digest` of each of its paths, with spaces between. May be empty.
+        members: For an archive in a plan, the first 12 digits of the `text_digest` of each of its paths, with spaces
+            between them. Empty if its paths are not known.
     """
 
     id: ResourceId

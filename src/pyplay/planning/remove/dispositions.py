@@ -15,11 +15,11 @@ from dataclasses import field
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.ledger.model import Claim, Entry, Ownership
+from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.ledger.resources.undo import PARTS, UndoRule
 from pyplay.planning.model.removals import NO_NEIGHBOURS, Disposition, Neighbours, Removal
 from pyplay.planning.remove.order import in_order, needs_of, users_of
-from pyplay.remote.module_utils.resources.survey import short_digest
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -273,7 +273,7 @@ class _ScopeDecider:
         trees = [path for path in planned.writes if path.endswith("/")] if planned and user.kind in _TREES else []
         if planned is not None and (members := set(planned.members.split())):
             inside = (name for path in trees for name in implied.starting_with(path))
-            needs.update(name for name in inside if short_digest(name.identity) in members)
+            needs.update(name for name in inside if text_digest(name.identity)[:12] in members)
         else:
             needs.update(name for path in trees for name in implied.take(path))
         return sorted(

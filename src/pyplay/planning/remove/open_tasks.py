@@ -92,6 +92,7 @@ class OpenTasks:
         self._included: dict[Task, list[tuple[Task, bool]]] = {}
         self._by_host: dict[str, list[OpenTask]] = {}
         self._stand_ins: dict[tuple[Task, str], list[OpenTask]] = {}
+        self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._gaps: dict[Evaluation, str] = {}
         self._play_gaps: dict[int, str] = {}  # why a host that is not in a play may belong in it
         steps = (step for host in plan.hosts.values() for step in host.steps)
@@ -120,12 +121,13 @@ class OpenTasks:
         else:
             known = evaluation
         gap = self._gaps[evaluation] = self._gap_of(known)
+        self._earlier.add(task)
         if not gap:
             return
         affected = [task]
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
             wishes.play_hosts = wishes.play_hosts or gap
-            affected = [other for other in self._loaded.tasks if other.play_id == play.id and other.id > task.id]
+            affected = [each for each in self._loaded.tasks if each.play_id == play.id and each not in self._earlier]
         elif task.kind in _INCLUDES and evaluation.is_skipped:
             affected = [inner for inner, _ in self._with_included(task)]
             wishes.add_results(affected)

@@ -68,12 +68,12 @@ class Survey:
         """Remove any temporary files and environment variables that `pin` created."""
 
 
-def digest(text: str) -> str:
+def digest(text):
     """Return the SHA-1 of a text."""
     return files.digest_of(text.encode("utf-8", "surrogateescape"))
 
 
-def short_digest(text: str) -> str:
+def short_digest(text):
     """Return a short digest that replaces long or secret text in an identity."""
     return digest(text)[:12]
 
