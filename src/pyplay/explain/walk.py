@@ -57,7 +57,7 @@ def explain(request: RunRequest, caller: Caller, host: str, variable: str, *, re
 class _Walk:
     """Explains a variable before and after each task. It is the `Guide` of `Reachable`.
 
-    `places` holds each distinct explanation once, with the first place that has it.
+    `places` holds an explanation for each place at which it changes, also back to an earlier one.
     """
 
     def __init__(self, project: Project, shared: Shared, host: str, name: str, path: str) -> None:
@@ -65,7 +65,7 @@ class _Walk:
         self._plays = [play for _, plays in project.load_plays() for play in plays]
         self._play = project.loader.empty_play(project.directory)
         self._variables = LazyVariables(project, self._plays or [self._play])
-        self._explanations: list[dict[str, Any]] = []
+        self._latest: dict[str, Any] | None = None
         self._names: set[str] = set()
         self.places: list[dict[str, Any]] = []
         self.notes: dict[str, None] = {}
@@ -126,14 +126,14 @@ class _Walk:
         explanation = place.explain(self._name, self._path)
         if explanation["state"] == "undefined":
             self._names.update(place.names())
-        if explanation in self._explanations:
-            self.places[self._explanations.index(explanation)]["tasks"] += task is not None
+        if explanation == self._latest:
+            self.places[-1]["tasks"] += task is not None
             return
         where: dict[str, Any] = {"kind": kind}
         if subject is not None:
             name = task.label if task else self._play.name or ",".join(map(str, flattened(self._play.hosts)))
             where |= {"name": str(name), "file": subject.origin.path, "line": subject.origin.line}
-        self._explanations.append(explanation)
+        self._latest = explanation
         self.places.append({"first_seen": where, "tasks": int(task is not None), **explanation})
 
     def runs(self, task: Task) -> bool | None:
