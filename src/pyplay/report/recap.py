@@ -13,20 +13,51 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
 
 
+_HOST_COLUMNS = 26
+_COLOURS = {
+    "ok": "ok", "changed": "changed", "unreachable": "unreachable", "failed": "error", "skipped": "skip",
+    "rescued": "ok", "ignored": "warn",
+}  # fmt: skip
+
+
 def recap_line(host: str, stats: HostStats, output: Output) -> str:
     """Return the recap's line of `host`."""
+    counters = " ".join(output.painted(f"{text:<{len(name) + 5}}", colour) for name, text, colour in _counters(stats))
+    return _host_cell(host, stats, output, _HOST_COLUMNS) + counters
+
+
+def fitted_recap_lines(all_stats: Mapping[str, HostStats], output: Output) -> Iterator[str]:
+    """Yield the recap for a terminal. If that is too narrow for `recap_line`, lines are condensed and then wrapped."""
+    rows = {host: _counters(stats) for host, stats in sorted(all_stats.items())}
+    host_columns = max(map(len, map(output.safe, rows)), default=0)
+    widths = [max(len(text) for _, text, _ in column) for column in zip(*rows.values(), strict=True)]
+    usual_widths = (max(len(name) + 5, width) + 1 for name, width in zip(_COLOURS, widths, strict=False))
+    is_wide = max(host_columns, _HOST_COLUMNS) + 2 + sum(usual_widths) <= output.width + 1
+    indent = min(host_columns, output.width // 2) + 3
+    for host, counters in rows.items():
+        if is_wide:
+            yield recap_line(host, all_stats[host], output)
+            continue
+        line = _host_cell(host, all_stats[host], output, indent - 3)
+        used = max(indent, len(output.safe(host)) + 3)
+        for (_, text, colour), width in zip(counters, widths, strict=True):
+            if used + width > output.width + 1:
+                yield line.rstrip()
+                line, used = " " * indent, indent
+            line += output.painted(text, colour) + " " * (width - len(text) + 1)
+            used += width + 1
+        yield line.rstrip()
+
+
+def _host_cell(host: str, stats: HostStats, output: Output, columns: int) -> str:
     colour = "error" if stats.failed or stats.unreachable else "changed" if stats.changed else "ok"
-    counts = (
-        ("ok", stats.ok, "ok"), ("changed", stats.changed, "changed"),
-        ("unreachable", stats.unreachable, "unreachable"), ("failed", stats.failed, "error"),
-        ("skipped", stats.skipped, "skip"), ("rescued", stats.rescued, "ok"), ("ignored", stats.ignored, "warn"),
-    )  # fmt: skip
-    counters = " ".join(
-        output.painted(f"{name}={n:<4}", counter_colour) if n else f"{name}={n:<4}"
-        for name, n, counter_colour in counts
-    )
     shown = output.safe(host)
-    return f"{output.painted(shown, colour)}{' ' * (26 - len(shown))} : {counters}"
+    return f"{output.painted(shown, colour)}{' ' * (columns - len(shown))} : "
+
+
+def _counters(stats: HostStats) -> list[tuple[str, str, str]]:
+    """Return the name, the text and the colour of each counter. A counter that is 0 has no colour."""
+    return [(name, f"{name}={(n := getattr(stats, name))}", colour if n else "") for name, colour in _COLOURS.items()]
 
 
 def interrupted_line(task: InterruptedTask, output: Output) -> str:

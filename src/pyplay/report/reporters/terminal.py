@@ -17,12 +17,13 @@ from pyplay.report.lines import host_and_delegate, item_label
 from pyplay.report.live.rows import format_duration
 from pyplay.report.output import format_banner
 from pyplay.report.places import line_of
+from pyplay.report.recap import fitted_recap_lines
 from pyplay.report.reporters.text import TextReporter
 from pyplay.report.shown import one_line
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
+    from collections.abc import Collection, Iterable, Iterator, Mapping
 
     from pyplay.contract.events import Event, PlayStart, RunEnd, RunStart, TaskStart
     from pyplay.contract.messages import TaskResult
@@ -96,6 +97,9 @@ class TerminalReporter(TextReporter):
             self._output.line("")
         if event.stats or event.interrupted:
             self._output.line(_totals(event, event.time - self._start))
+
+    def _recap_lines(self, stats: Mapping[str, HostStats]) -> Iterable[str]:
+        return fitted_recap_lines(stats, self._output)
 
     def _write_failed(
         self, ended: ItemResult | TaskResult, shown: Mapping[str, Any], action: str, *, with_details: bool = True

@@ -33,9 +33,9 @@ from pyplay.report.shown import censor, is_debug, is_gathered_facts, is_verbose
 from pyplay.report.warner import Warner
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
-    from pyplay.contract.events import CommandOutput, PlayStart
+    from pyplay.contract.events import CommandOutput, HostStats, PlayStart
     from pyplay.contract.messages import TaskResult
     from pyplay.report.output import Output
 
@@ -120,8 +120,8 @@ class TextReporter(Reporter):
         """Write the recap, one line per host in order of name."""
         self._pending_banner = ""
         self._write_line(f"\n{format_banner('PLAY RECAP', self._output.width)}")
-        for host in sorted(event.stats):
-            self._write_line(recap_line(host, event.stats[host], self._output))
+        for line in self._recap_lines(event.stats):
+            self._write_line(line)
         self._write_line("")
         if event.interrupted:
             for task in event.interrupted:
@@ -134,6 +134,9 @@ class TextReporter(Reporter):
             self._write_line("")
         if self._display_options.dry_run:
             self._write_line(f"\n{format_banner('DRY RUN', self._output.width)}")
+
+    def _recap_lines(self, stats: Mapping[str, HostStats]) -> Iterable[str]:
+        return (recap_line(host, stats[host], self._output) for host in sorted(stats))
 
     # -- results -------------------------------------------------------------------------------------------------
 
