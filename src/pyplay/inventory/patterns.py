@@ -32,6 +32,12 @@ _SUBSCRIPT = late_pattern(r"(.+)\[(?:(-?\d{1,18})|(\d{1,18})([:-])(\d{0,18}))\]\
 _WILDCARDS = frozenset("?*[")
 
 
+class HostNames(str):
+    """A limit that lists hosts, separated by commas. None of its names stands for a group or is a pattern."""
+
+    __slots__ = ()
+
+
 def select(
     inventory: Inventory,
     pattern: str | Sequence[str],
@@ -101,6 +107,8 @@ def names_within(
 
     `@file` is replaced by the patterns in that file, one per line.
     """
+    if isinstance(limit, HostNames):
+        return dict.fromkeys(host.name for name in limit.split(",") if (host := inventory.get_host(name)) is not None)
     parts = _limit_parts(limit)
     return dict.fromkeys(_matching_names(inventory, parts, on_warning) if parts else inventory.hosts)
 
