@@ -46,6 +46,7 @@ def every_event(text: str) -> dict[str, Any]:
     announcer.meta_acted("noop", ["h"], 7)
     announcer.task_sent(7, ["h"])
     announcer.include_resolved(result, action="ping")
+    announcer.result_withheld(result, action="ping")
     announcer.notified(7, "h", [task])
     announcer.handlers_flushed(["h"])
     announcer.prompted(values)

@@ -87,13 +87,22 @@ def test_a_killed_run_shows_the_loops_that_it_was_in(state, runs) -> None:
 def test_a_newer_schema_is_left_alone(state, runs) -> None:
     record(state, "first", OK)
     with closing(sqlite3.connect(state / "history.db")) as database:
-        database.execute("PRAGMA user_version = 2")
+        database.execute("PRAGMA user_version = 3")
     before = (state / "history.db").read_bytes()
-    with pytest.raises(AuthorError, match="has schema 2"):
+    with pytest.raises(AuthorError, match="has schema 3"):
         record(state, "second", OK)
     done = runs("list")
     assert (done.code, "upgrade pyplay" in done.err) == (1, True)
     assert (state / "history.db").read_bytes() == before
+
+
+def test_schema_1_gets_the_status_rescued_where_the_recap_proves_it(state, runs) -> None:
+    record(state, "first", {"Probe": {host: {"status": "failed", "msg": "no"} for host in "ab"}})
+    with closing(sqlite3.connect(state / "history.db")) as database, database:
+        database.execute("PRAGMA user_version = 1")
+        database.execute("UPDATE hosts SET rescued = 1, failed = (host = 'b')")
+    failures = runs("show", "--json")["failures"]
+    assert [(failure["host"], failure["status"]) for failure in failures] == [("a", "rescued"), ("b", "failed")]
 
 
 def test_reading_creates_nothing(state, runs) -> None:

@@ -208,3 +208,21 @@ def test_the_revision_is_read_as_git_reads_it(tmp_path) -> None:
 )
 def test_resources_are_named_from_arguments(action, arguments, result, expected) -> None:
     assert touched_by(action, arguments, result) == expected
+
+
+@pytest.mark.parametrize("strategy", ["linear", "graph"])
+def test_a_rescued_failure_is_shown_as_rescued(pyplay, runs, strategy) -> None:
+    block = "{block: [{name: Probe, fail: {}}], rescue: [{name: Fall back, fail: {}, when: inventory_hostname == 'b'}]}"
+    pyplay.write({"site.yml": f"- {{hosts: all, gather_facts: false, strategy: {strategy}, tasks: [{block}]}}"})
+    assert pyplay(*HOSTS, "site.yml").code == 2
+    failures = [(each["task"], each["host"], each["status"]) for each in runs("show", "--json")["failures"]]
+    assert sorted(failures) == [("Fall back", "b", "failed"), ("Probe", "a", "rescued"), ("Probe", "b", "rescued")]
+    assert "rescued: Probe  [a, b]" in runs("show").out
+
+
+def test_an_error_that_ends_the_run_is_recorded_with_the_change_before_it(pyplay, runs) -> None:
+    assert pyplay.play("- {name: Write, copy: {content: a, dest: made}, notify: nobody}").code == 1
+    run = runs("show", "--json")
+    assert (run["outcome"], "nobody" in run["error"]) == ("error", True)
+    assert [(each["task"], each["status"]) for each in run["changes"]] == [("Write", "changed")]
+    assert run["recap"]["localhost"]["changed"] == 1

@@ -6,99 +6,17 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-import yaml
 from command_line import CommandLine
 from emulated_terminal import EmulatedTerminal
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from starts import PYPLAY
+from stopping_site import FRAGILE, RUN, Site, gate, play, say
 from waiting import shell_wait, wait_until
-
-RUN = ("-i", "hosts", "site.yml")
-
-
-def say(text, **keywords):
-    return {"name": text, "shell": f"echo {{{{ inventory_hostname }}}} {text} >> log", **keywords}
-
-
-def gate(name="gate", **keywords):
-    """A task that fails on the hosts for which a file `broken-HOST` exists."""
-    return {"name": name, "shell": "test ! -e broken-{{ inventory_hostname }}", **keywords}
-
-
-def play(*tasks, **keywords):
-    return {"hosts": "all", "gather_facts": False, "tasks": list(tasks), "handlers": [say("restart")], **keywords}
-
-
-class Site:
-    def __init__(self, pyplay):
-        self.pyplay, self.root = pyplay, pyplay.root
-        self.state = self.root / "home/.local/state/pyplay"
-        variables = f"ansible_connection=local ansible_python_interpreter='{sys.executable}'"
-        pyplay.write({"hosts": "".join(f"{host} {variables}\n" for host in "abc")})
-
-    def write(self, *plays, name="site.yml"):
-        self.pyplay.write({name: yaml.safe_dump(list(plays), sort_keys=False)})
-
-    def stop(self, *plays, broken="a", words=()):
-        """Run `plays` until the `broken` hosts fail, mend those, and forget the log."""
-        self.write(*plays)
-        for host in broken:
-            (self.root / f"broken-{host}").touch()
-        done = self.pyplay(*RUN, *words)
-        assert done.code == 2, done
-        self.mend()
-        self.first_log = self.log()
-        return done
-
-    def mend(self):
-        for path in self.root.glob("broken-*"):
-            path.unlink()
-
-    def resume(self, *words):
-        done = self.pyplay("resume", *words)
-        assert done.code == 0, done
-        return done
-
-    def refusal(self, *words):
-        done = self.pyplay("resume", *words)
-        assert (done.code, self.log()) == (1, {}), done
-        return done.err
-
-    def log(self):
-        """Return what each host has logged since the last call."""
-        path, by_host = self.root / "log", {}
-        for line in path.read_text().splitlines() if path.exists() else ():
-            by_host.setdefault(line[0], []).append(line[2:])
-        path.unlink(missing_ok=True)
-        return by_host
-
-    def files(self, directory):
-        return sorted(self.state.glob(f"{directory}/*"))
-
-    @contextmanager
-    def waiting(self, *words):
-        """Yield a run of the playbook once a task has made the file `waiting`."""
-        with subprocess.Popen(
-            [*PYPLAY, *RUN, *words], cwd=self.root, env=self.pyplay.environ, text=True,
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-        ) as process:  # fmt: skip
-            try:
-                assert wait_until((self.root / "waiting").exists)
-                yield process
-            finally:
-                (self.root / "go").touch()
-
-
-@pytest.fixture
-def site(pyplay):
-    return Site(pyplay)
 
 
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
@@ -151,9 +69,6 @@ def test_an_unfinished_item_may_be_corrected(site):
     assert site.log() == {"a": ["good"]}
 
 
-FRAGILE = "test ! -e bad-{{ inventory_hostname }}{{ item }} && echo {{ inventory_hostname }} {{ item }} >> log"
-
-
 def test_the_failing_item_may_be_removed_although_other_hosts_and_tasks_have_used_it(site):
     def plays(*names):
         first = say("{{ item.key }}", name="first", with_dict="{{ app.sites }}")
@@ -184,7 +99,9 @@ def test_the_failing_item_may_be_removed_from_an_include(site):
         (site.root / name).touch()
     site.stop(plays("w", "x", "y", "z"), broken="")
     site.write(plays("w", "new", "y", "z"))
-    assert "a, b: 'include_tasks' has run, but has changed since (loop); the host would go on with" in site.refusal()
+    listed = site.refusal()
+    assert "b: the list of 'include_tasks' has changed, and it is unclear which items are finished" in listed
+    assert "c: 'include_tasks' has run, but has changed since (loop)" in listed
     site.write(plays("w", "y", "z"))
     assert (site.pyplay("resume").code, site.log()) == (2, {"a": ["in-y"]})
     site.write(plays("w", "z"))
@@ -375,7 +292,8 @@ def test_an_unreachable_host_goes_on_and_sees_the_facts_of_the_others(site):
     assert (stopped.code, site.log()) == (4, {"a": ["True"], "c": ["True"]})
     assert "d: unreachable at 'Gathering Facts'" in stopped.err
     site.pyplay.write({"hosts": hosts + "d" + hosts.splitlines()[0][1:]})
-    site.resume()
+    assert "d: leads elsewhere: connection 'ssh' is now 'local', address '127.0.0.1' is now 'd'" in site.refusal()
+    site.resume("--yes")
     assert site.log() == {"d": ["True"]}
 
 
@@ -421,8 +339,8 @@ def test_a_checkpoint_is_private_and_holds_no_password(site):
     site.stop(play(*tasks, vars_files=["secret.yml"]), words=("--vault-password-file", "password"))
     (path,) = site.files("checkpoints")
     data = path.read_bytes()
-    assert (path.stat().st_mode & 0o777, data[:20]) == (0o600, b"pyplay checkpoint 1\n")
-    for damaged, reason in (data[:-1], "damaged"), (data.replace(b"1", b"2", 1), "another version"):
+    assert (path.stat().st_mode & 0o777, data[:20]) == (0o600, b"pyplay checkpoint 2\n")
+    for damaged, reason in (data[:-1], "damaged"), (data.replace(b"2", b"3", 1), "a newer version"):
         path.write_bytes(damaged)
         assert reason in site.refusal()
     path.write_bytes(data)

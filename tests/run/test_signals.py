@@ -59,6 +59,27 @@ def test_a_json_document_is_complete(pyplay: CommandLine, number: signal.Signals
     assert json.loads(out)["plays"][0]["tasks"][0]["hosts"]["localhost"]["msg"] == "before"
 
 
+REPEATED = """
+import signal, sys, time
+from pyplay.run.signals import Terminated, unwinding_on_signals
+now = time.monotonic()
+time.monotonic = lambda: now
+with unwinding_on_signals(lambda: print("recorded")):
+    try:
+        signal.raise_signal(signal.SIGTERM)
+    except Terminated:
+        now += float(sys.argv[1])
+        signal.raise_signal(signal.SIGTERM)
+        print("cleaned up")
+"""
+
+
+@pytest.mark.parametrize(("gap", "printed"), [("0.01", ["cleaned", "up", "recorded"]), ("1", [])])
+def test_only_a_later_sigterm_ends_the_process_at_once(gap: str, printed: list[str]) -> None:
+    done = subprocess.run([sys.executable, "-c", REPEATED, gap], capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stdout.split()) == (-signal.SIGTERM, printed)
+
+
 def test_an_ignored_signal_stays_ignored(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": PLAY.replace("exec sleep 20", shell_wait("signalled"))})
     with subprocess.Popen(

@@ -6,6 +6,7 @@ In the controller, `engine.announcer` creates the events and passes them to a `F
 
 from __future__ import annotations
 
+import errno
 from dataclasses import field
 from time import time
 from typing import TYPE_CHECKING, Any, Protocol
@@ -339,6 +340,9 @@ class Reporter(Protocol):
     def task_sent(self, event: ForHosts) -> None:
         """Report that a task was handed to the workers of some hosts."""
 
+    def result_withheld(self, event: HostEnd) -> None:
+        """A task has ended on a host, but an error ends the run in place of its result. Output shows only the error."""
+
     def include_resolved(self, event: HostEnd) -> None:
         """Report that an include has been resolved for a host."""
 
@@ -393,10 +397,21 @@ class Fanout(Reporter):
             setattr(self, name, target)
 
 
+def is_output_closed(error: BaseException) -> bool:
+    """Whether `error` says that the terminal is gone, or the reader of a pipe."""
+    return isinstance(error, OSError) and error.filename is None and error.errno in (errno.EPIPE, errno.EIO)
+
+
 def _call_all(targets: Sequence[Callable[..., None]]) -> Callable[..., None]:
     def call(*args: Any, **kwargs: Any) -> None:
+        failure = None
         for target in targets:
-            target(*args, **kwargs)
+            try:
+                target(*args, **kwargs)
+            except OSError as error:  # the history must get the event, even if the terminal is gone
+                failure = failure or error
+        if failure is not None:
+            raise failure
 
     return call
 

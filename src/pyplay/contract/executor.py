@@ -9,7 +9,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, Round, TaskResult
+    from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.playbook.model import Task
 
@@ -49,12 +49,17 @@ class StoppedTask:
     """What became of a task whose result the engine had not received when the run was interrupted.
 
     `changed` says whether the task, or one of its loop items, is known to have changed something.
+
+    `begun` counts the items from the first to the last that may have reached the host; a task without a loop has one
+    item. It is None if the worker has not said. `items` are the results that arrived after the interrupt.
     """
 
     host: str
     task_id: int
     state: StopState
     changed: bool = False
+    begun: int | None = None
+    items: tuple[ItemResult, ...] = ()
 
 
 class Executor(Protocol):
@@ -83,7 +88,9 @@ class Executor(Protocol):
 
     def receive(
         self, timeout: float | None = None
-    ) -> Iterable[ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines]:
+    ) -> Iterable[
+        ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines | LoopStart
+    ]:
         """Wait for an answer, and return all available answers. If `timeout` seconds pass first, return nothing."""
         ...
 

@@ -2,6 +2,8 @@
 
 The engine sends a `Round` to make some hosts run a task. A worker answers with an `ItemResult` for each finished loop
 item, and then one `TaskResult` per host.
+
+Checkpoints store both kinds of result by the position of their fields. A new field goes last, and needs a default.
 """
 
 from __future__ import annotations
@@ -29,6 +31,15 @@ class Round:
     position: int
 
 
+@dataclass(frozen=True, slots=True)
+class LoopStart:
+    """The `loop_progress.digest` of each item of a loop that is about to run. It precedes the loop's results."""
+
+    host: str
+    task_id: int
+    digests: tuple[str, ...]
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ItemResult:
     """The result of one loop item, or of an `until` attempt that will be retried.
@@ -47,6 +58,8 @@ class ItemResult:
     ignored: bool = False
     diff: bool = False  # whether to show the result's diff
     action: str = ""  # the full name of the module that ran; if empty, use the task's action
+    index: int = 0  # the item's position in its loop
+    in_doubt: bool = False  # it was sent to the host, and its answer has not come
 
 
 class JobState(Enum):
@@ -131,6 +144,9 @@ class TaskResult:
         began: When the worker took up the task, in seconds since the epoch, or 0 if that is unknown.
         touched: The host, kind and name of each resource that the task changed. Kind and name are empty if they are
             unknown or private.
+        in_doubt: Whether the task was sent to the host, and its answer has not come. In a loop, this is about the items
+            that have no `ItemResult`.
+        rescued: Whether a `rescue` handles the failure. The engine sets it.
     """
 
     host: str
@@ -166,6 +182,8 @@ class TaskResult:
     ended: float = field(default=0.0, compare=False)
     touched: tuple[tuple[str, str, str], ...] = ()
     check_mode: bool = False  # whether every item that reports a change ran in check mode
+    in_doubt: bool = False
+    rescued: bool = False
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""

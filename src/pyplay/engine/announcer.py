@@ -137,6 +137,12 @@ class Announcer:
             self._report_bug(error)
             self._reporter.host_ended(replace(event, result=redact_task_result(result)))
 
+    def result_withheld(self, result: TaskResult, *, action: str) -> None:
+        """Announce a result that is not shown, because an error ends the run in its place."""
+        shown = redact_task_result(result) if result.private else result
+        event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=shown, action=action)
+        self._reporter.result_withheld(event)
+
     def _report_bug(self, error: Exception) -> None:
         """Warn that a result could not be shown. Only the first such bug is reported, since each saves a file."""
         from pyplay.diagnostics.bugs import describe_crash  # noqa: PLC0415  # only needed after a bug

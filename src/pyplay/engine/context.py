@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
     from pyplay.contract.executor import Executor, StoppedTask
-    from pyplay.contract.messages import ItemResult, Round, TaskResult
+    from pyplay.contract.messages import ItemResult, LoopStart, Round, TaskResult
     from pyplay.contract.terminal import Terminal
     from pyplay.diagnostics.errors import AuthorError
     from pyplay.engine.announcer import Announcer
@@ -175,6 +175,14 @@ class Observer:
         """Return the rounds to send to the workers instead of `rounds`. A round is one task for a set of hosts."""
         del iterator, task
         return rounds
+
+    def include_order(self, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Return the order in which the requests of `hosts` at the include `task` are loaded, and then run."""
+        del task
+        return hosts
+
+    def loop_began(self, start: LoopStart) -> None:
+        """Called before the first result of a loop that may change its host."""
 
     def item_received(self, task: Task, item: ItemResult) -> None:
         """Called with the result of each loop item, and of each `until` attempt that will be retried."""

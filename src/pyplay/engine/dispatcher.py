@@ -10,7 +10,7 @@ from collections import OrderedDict, deque
 from typing import TYPE_CHECKING
 
 from pyplay.contract.executor import Notice, Progress, WorkerLost
-from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, Round, TaskResult
+from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -81,6 +81,8 @@ class Dispatcher:
                 reporter.host_started(event.host, event.task_id)
             elif isinstance(event, (Activity, OutputLines)):
                 reporter.task_advanced(event)
+            elif isinstance(event, LoopStart):
+                self._context.observer.loop_began(event)
             elif isinstance(event, Notice):
                 reporter.warn(event.diagnostic)
             else:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.contract.messages import TaskResult
 from pyplay.contract.values import author_failure as error_result
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.contract.executor import WorkerLost
@@ -21,7 +22,7 @@ def failure(task: Task, host: str, message: str, *, name: str = "") -> TaskResul
 
 def worker_failure(task: Task, host: str, lost: WorkerLost) -> TaskResult:
     """Return the result of `task` on a host whose worker died."""
-    return failure(task, host, f"outcome unknown; {lost.reason}")
+    return replace(failure(task, host, f"outcome unknown; {lost.reason}"), in_doubt=True)
 
 
 def author_failure(task: Task, host: str, error: AuthorError) -> TaskResult:

@@ -67,7 +67,8 @@ class Results:
             and (result.store or result.register or result.register_vars)
         ):
             self._hosts_with_new_values.update(dict.fromkeys(hosts))
-        self._count(task, result, hosts, count_as_failed=count_as_failed)
+        if self._count(task, result, hosts, count_as_failed=count_as_failed):
+            result = replace(result, rescued=True)
         if not result.skipped and not result.unreachable and task.role is not None:
             self._batch.iterator.use_role((result.host,), task.role)
         if result.changed and not result.failed:
@@ -104,7 +105,8 @@ class Results:
         """Handle the death of the worker that was running `task` on `host`."""
         self.take(task, worker_failure(task, host, lost), sharers)
 
-    def _count(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> None:
+    def _count(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> bool:
+        """Count `result` in the recap, and act on a failure. Return whether it counts as rescued."""
         stats, host = self._context.stats, result.host
         if result.ignored and (result.failed or result.unreachable):
             stats.ignored(host, changed=result.changed)
@@ -113,20 +115,25 @@ class Results:
             self._batch.mark_unreachable(host)
             self._mark_fatal(task, result)
         elif result.failed:
-            self._handle_failure(task, result, hosts, count_as_failed=count_as_failed)
+            return self._handle_failure(task, result, hosts, count_as_failed=count_as_failed)
         elif result.skipped:
             stats.skipped(host)
         elif not result.includes:
             stats.ok(host, changed=result.changed)
+        return False
 
-    def _handle_failure(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> None:
-        """Handle a failure. If it is rescued, set `ansible_failed_task` and `ansible_failed_result` for all `hosts`."""
-        host = result.host
+    def _handle_failure(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> bool:
+        """Handle a failure, and return whether it counts as rescued.
+
+        A rescue sets `ansible_failed_task` and `ansible_failed_result` for all `hosts`.
+        """
+        host, is_rescued = result.host, False
         if result.halts:
             self._batch.halt(host)
             self._context.stats.failed(host)
         elif self.fail_host(task, host):
-            (self._context.stats.failed if count_as_failed else self._context.stats.rescued)(host)
+            is_rescued = not count_as_failed
+            (self._context.stats.rescued if is_rescued else self._context.stats.failed)(host)
             values = {
                 "ansible_failed_task": _describe_task(task, result),
                 "ansible_failed_result": without_internal_keys(result.result),
@@ -135,6 +142,7 @@ class Results:
         else:
             self._context.stats.failed(host)
         self._mark_fatal(task, result)
+        return is_rescued
 
     def fail_host(self, task: Task, host: str) -> bool:
         """Advance `host` past the failure of `task`; return whether it enters a rescue."""
@@ -190,6 +198,7 @@ class Results:
             return
         error = self._batch.handlers.unknown_error(name, notify_origin(task, name))
         if self._context.settings.error_on_missing_handler:
+            self._context.reporter.result_withheld(result, action=result.action or task.resolved_action)
             raise error
         for diagnostic in error.diagnostics:
             self._context.reporter.warn(diagnostic)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from itertools import count
 from typing import TYPE_CHECKING, TypeAlias
 
+from pyplay.contract.events import is_output_closed
 from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -15,7 +16,7 @@ from pyplay.engine.play_run import PlayRun, StartAt
 from pyplay.engine.render import Renderer
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Generator, Mapping, Sequence
 
     from pyplay.contract.executor import StoppedTask
     from pyplay.engine.context import RunContext
@@ -48,11 +49,13 @@ class PlaybookRun:
             interrupted = True
             stopped = context.pool.cancel()
             context.observer.interrupted(stopped)
-            context.reporter.warn(_interrupt_warning(str(error), stopped))
+            with _despite_closed_output():
+                context.reporter.warn(_interrupt_warning(str(error), stopped))
             self._count_interrupted(playbooks, stopped)
         finally:
             context.pool.close()
-        context.reporter.run_ended(context.stats.frozen(), context.stats.custom, stopped)
+        with _despite_closed_output():
+            context.reporter.run_ended(context.stats.frozen(), context.stats.custom, stopped)
         return INTERRUPTED if interrupted else context.failed_hosts.exit_code
 
     def _count_interrupted(self, playbooks: Sequence[LoadedPlaybook], stopped: Sequence[StoppedTask]) -> None:
@@ -110,6 +113,16 @@ class PlaybookRun:
                 return {}  # the pattern cannot be evaluated yet, so close nothing early
             last_play.update(dict.fromkeys(hosts, number))
         return last_play
+
+
+@contextmanager
+def _despite_closed_output() -> Generator[None]:
+    """The run's outcome stands, whether or not anybody can still read about it."""
+    try:
+        yield
+    except OSError as error:
+        if not is_output_closed(error):
+            raise
 
 
 def _interrupt_warning(cause: str, stopped: Sequence[StoppedTask]) -> Diagnostic:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.actions.base import Prompter, Remote
-    from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, TaskResult
+    from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.tasks.context import RemoteRequest
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 def assemble(
     setup: WorkerSetup,
-    emit: Callable[[ItemResult | JobReport | Notice | TaskResult | Activity | OutputLines], None],
+    emit: Callable[[ItemResult | JobReport | Notice | TaskResult | Activity | OutputLines | LoopStart], None],
     prompter: Prompter,
 ) -> tuple[TaskContext, HostAccess]:
     """Create the objects that this worker's tasks share. Call on the worker's event loop."""

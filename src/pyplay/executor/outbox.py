@@ -10,7 +10,7 @@ from pyplay.contract import outcome
 from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.executor.frames import frame
 from pyplay.executor.increments import with_increments
-from pyplay.executor.wire import Records, Secrets
+from pyplay.executor.wire import Records, Secrets, VariablesRead
 from pyplay.source import inputs
 
 if TYPE_CHECKING:
@@ -42,6 +42,7 @@ class Outbox:
         self._clock = clock
         self._writer, self._codec, self._secrets = writer, codec, secrets
         self._secrets_sent = len(secrets)
+        self._variables_sent = frozenset(inputs.variables_read)
         self._waiting: list[Any] = []
         self._max_delay = 0.0
         self._deadline = 0.0  # the deadline for sending the queued messages
@@ -61,6 +62,9 @@ class Outbox:
         if len(self._secrets) != self._secrets_sent:
             messages.insert(0, Secrets(tuple(self._secrets)[self._secrets_sent :]))
             self._secrets_sent = len(self._secrets)
+        if len(inputs.variables_read) != len(self._variables_sent):
+            self._variables_sent = frozenset(inputs.variables_read)
+            messages.insert(0, VariablesRead(self._variables_sent))
         if records := inputs.view().take_records():
             messages.insert(0, Records(records))
         if messages and not self._writer.is_closing():

@@ -14,7 +14,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.contract.executor import Notice, Progress, StoppedTask, WorkerLost
-from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, Round, TaskResult
+from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 from pyplay.contract.terminal import Aborted, ControllerTerminal
 from pyplay.executor.frames import FrameReader, frame
 from pyplay.executor.wire import (
@@ -29,6 +29,7 @@ from pyplay.executor.wire import (
     RunRound,
     Secrets,
     Stopped,
+    VariablesRead,
 )
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass, replace
@@ -45,7 +46,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.templating.secrets import SecretTexts
 
-Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines
+Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines | LoopStart
 
 _READ_SIZE = 1 << 18
 _CLOSE_SECONDS = 40.0  # modules get 30 s to end
@@ -180,7 +181,11 @@ class WorkerPool:
                         key.data.stopped = key.data.stopped or ()
         results = [answer for answer in self._pending if isinstance(answer, TaskResult)]
         finished = [StoppedTask(result.host, result.task_id, "finished", result.changed) for result in results]
-        return [*finished, *(task for worker in self._workers for task in worker.stopped_tasks())]
+        stopped = [*finished, *(task for worker in self._workers for task in worker.stopped_tasks())]
+        items: dict[tuple[str, int], list[ItemResult]] = {}
+        for item in (answer for answer in self._pending if isinstance(answer, ItemResult)):
+            items.setdefault((item.host, item.task_id), []).append(item)
+        return [replace(task, items=tuple(items.get((task.host, task.task_id), ()))) for task in stopped]
 
     def close(self) -> None:
         """End the workers. They first stop pyplay's processes on the hosts, so that nothing is left behind."""
@@ -267,6 +272,9 @@ class WorkerPool:
             return
         if isinstance(message, Records):
             inputs.view().add_records(message.records)
+            return
+        if isinstance(message, VariablesRead):
+            inputs.variables_read.update(message.names)
             return
         if isinstance(message, Secrets):
             for text in message.texts:

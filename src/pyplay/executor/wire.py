@@ -95,6 +95,13 @@ class Secrets:
 
 
 @dataclass(frozen=True, slots=True)
+class VariablesRead:
+    """Worker to controller: the names of the environment variables that lookups have read."""
+
+    names: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True)
 class Bug:
     """Worker to controller: the worker has crashed on a bug. `message` names the file with the crash report."""
 

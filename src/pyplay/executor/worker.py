@@ -35,6 +35,7 @@ from pyplay.executor.wire import (
     RunRound,
     Stopped,
 )
+from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.guard import NotAhead, run_without_suspending, running_ahead
 from pyplay.tasks.lookahead.items import LoopGate
 from pyplay.tasks.lookahead.rules import may_run_synchronously
@@ -209,9 +210,14 @@ class Worker:
 
     def _interrupt(self) -> asyncio.Task[None]:
         """Cancel the running commands, once. The returned task tells the controller what became of them."""
+        begun = dict(self._context.items_begun)  # the cancelled tasks are about to withdraw theirs
 
         async def report(stopped: Awaitable[Sequence[StoppedTask]]) -> None:
-            self._outbox.put(Stopped(tuple(await stopped)))
+            tasks = (
+                replace(task, begun=count()) if (count := begun.get((task.host, task.task_id))) else task
+                for task in await stopped
+            )
+            self._outbox.put(Stopped(tuple(tasks)))
 
         if self._interruption is None:
             stopped = self._access.calls.interrupt([key for key in self._running.values() if key is not None])

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from pyplay.history.queries import Document, History
 
 _FIELDS = ("kind", "command", "directory", "user", "revision", "check_mode", "outcome", "exit_code")
-_BY_IMPORTANCE = ("unreachable", "failed", "interrupted", "ignored", "changed", "ok", "skipped")
+_BY_IMPORTANCE = ("unreachable", "failed", "interrupted", "rescued", "ignored", "changed", "ok", "skipped")
 _NOTABLE_SECONDS = 1.0
 _NOTABLE_RATIO = 1.5
 

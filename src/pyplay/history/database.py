@@ -15,7 +15,7 @@ from pyplay.history.journal import is_open, journal_paths, read_journal
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-SCHEMA_VERSION = 1
+SCHEMA_VERSION = 2
 _SCHEMA = (
     """CREATE TABLE runs (
         run INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, kind TEXT, command TEXT, playbooks TEXT, directory TEXT,
@@ -40,6 +40,13 @@ _SCHEMA = (
 
 `outputs.result` is 0 for an error of the whole run.
 """
+
+_TO_SCHEMA_2 = (
+    """UPDATE results SET status = 'rescued' WHERE status = 'failed' AND EXISTS (
+        SELECT 1 FROM hosts WHERE hosts.run = results.run AND hosts.host = results.host AND rescued AND NOT failed)""",
+    "PRAGMA user_version = 2",
+)
+"""Schema 1 has no status `rescued`. Where the recap says that all of a host's failures were rescued, they get it."""
 
 _WIDTHS = {"tasks": 8, "results": 8, "changes": 6, "hosts": 9, "outputs": 3}
 """The number of columns of each table that holds parts of a run."""
@@ -82,7 +89,8 @@ def reading(state: str) -> Generator[sqlite3.Connection]:
         has_journals = bool(journal_paths(state))
         exists = has_journals or os.path.lexists(database_path(state))
         with closing(_connect(state, _READER_WAIT_SECONDS) if exists else _empty()) as database:
-            if has_journals or (_version(database, state) and _has_running(database)):
+            version = _version(database, state)
+            if has_journals or (version and (version < SCHEMA_VERSION or _has_running(database))):
                 # If the disk is full or read-only, the stored runs can still be read.
                 with suppress(sqlite3.OperationalError), _storing(database, state, running=True):
                     pass
@@ -158,6 +166,8 @@ def _storing(database: sqlite3.Connection, state: str, *, running: bool) -> Gene
                 _insert(database, read_journal(path), is_running=is_running)
             if not is_running:
                 ended.append(path)
+        for statement in _TO_SCHEMA_2 if _version(database, state) == 1 else ():
+            database.execute(statement)
         yield
     for path in ended:
         _remove(path)
@@ -174,7 +184,7 @@ def _insert(database: sqlite3.Connection, tables: dict[str, list[list[Any]]], *,
     head = tables["run"][0]
     began = head[-1]
     last = began + max((row[4] + row[5] for row in tables.get("results", ())), default=0) / 1000
-    # A signal ends the process between the recap and the `end` entry.
+    # A second signal may end the process between the recap and the `end` entry.
     unfinished = "running" if is_running else "interrupted" if "hosts" in tables else "killed"
     summary = f"The last task to begin was '{tables['tasks'][-1][2]}'." if "tasks" in tables else ""
     end = tables["end"][0] if "end" in tables else (last, unfinished, None, summary)

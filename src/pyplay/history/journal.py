@@ -13,7 +13,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-_SUFFIX = ".v1.jsonl"
+_SUFFIX = ".v2.jsonl"
+_READABLE = (".v1.jsonl", _SUFFIX)  # version 2 adds the status `rescued`
 
 
 def journal_directory(state: str) -> Path:
@@ -24,7 +25,7 @@ def journal_directory(state: str) -> Path:
 def journal_paths(state: str) -> list[Path]:
     """Return the journals, oldest first."""
     try:
-        return sorted(path for path in journal_directory(state).iterdir() if path.name.endswith(_SUFFIX))
+        return sorted(path for path in journal_directory(state).iterdir() if path.name.endswith(_READABLE))
     except OSError:
         return []
 

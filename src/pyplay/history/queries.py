@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.history.database import COUNTS, reading
 from pyplay.history.outputs import Outputs
+from pyplay.report.shown import one_line
 from pyplay.source.state import state_directory
 from pyplay.startup.dataclass import dataclass
 
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
 Document = dict[str, Any]
 
 OUTCOMES = ("ok", "failed", "interrupted", "killed", "error", "declined", "running")
-_FAILURES = ("failed", "unreachable", "ignored", "interrupted")
+_FAILURES = ("failed", "unreachable", "rescued", "ignored", "interrupted")
 _SLOWEST = 10
 _MIN_SLOW_SECONDS = 0.01
 _USUAL_RUNS = 10
@@ -76,6 +77,14 @@ class History:
         """Return up to `limit` runs that pass the filter, newest first."""
         runs = (run for run in self._between(wanted) if self._passes(run, wanted))
         return [self.head(run) for run in islice(runs, limit)]
+
+    def ids(self, start: str, limit: int, *, applied_in: str | None = None) -> list[str]:
+        """Return the newest `limit` ids that begin with `start`. `applied_in` selects the applies of that directory."""
+        query = (
+            "SELECT id FROM runs WHERE substr(id, 1, length(?1)) = ?1 "
+            "AND (?2 IS NULL OR (kind = 'apply' AND directory = ?2)) ORDER BY id DESC LIMIT ?3"
+        )
+        return [row["id"] for row in self._rows(query, one_line(start), applied_in and one_line(applied_in), limit)]
 
     def _between(self, wanted: RunFilter) -> list[sqlite3.Row]:
         query = (
@@ -232,6 +241,34 @@ def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
             return {host: later for host, later in database.execute(query, (run_id,)) if host in hosts}
     except AuthorError:
         return None
+
+
+@dataclass(frozen=True, slots=True)
+class UnfinishedRun:
+    """A run of playbooks, or an apply, that has not succeeded."""
+
+    id: str
+    kind: str
+    outcome: str
+    command: str
+
+
+def last_unfinished(directory: str) -> UnfinishedRun | None:
+    """Return the newest unfinished run that began in `directory`, if the history can tell.
+
+    Check mode does not count. Nor does a `resume` that an error kept from beginning, since its checkpoint is untouched.
+    """
+    query = (
+        "SELECT id, kind, outcome, command FROM runs WHERE directory = ? AND kind IN ('run', 'resume', 'apply') "
+        "AND NOT check_mode AND outcome NOT IN ('ok', 'declined') AND (kind, outcome) != ('resume', 'error') "
+        "ORDER BY id DESC"
+    )
+    try:
+        with reading(state_directory(os.environ)) as database:
+            row = database.execute(query, (one_line(directory),)).fetchone()
+    except AuthorError:
+        return None
+    return row and UnfinishedRun(*row)
 
 
 def _named(task: Document | sqlite3.Row) -> Document:

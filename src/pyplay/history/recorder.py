@@ -143,6 +143,16 @@ class HistoryRecorder(Reporter):
         if self._texts and (texts := self._texts.pop((result.host, result.task_id), None)):
             self._add_output(number, texts)
 
+    def result_withheld(self, event: HostEnd) -> None:
+        """Record the result like any other."""
+        self.host_ended(event)
+
+    def unanswered(self, host: str, task_id: int, name: str) -> None:
+        """Record that an error has ended the run while `host` was running a task."""
+        task = next((number for (_, known), number in self._tasks.items() if known == task_id), None)
+        times = self._free_since.get(host, self._run.head.began), time()
+        self._add_result(task or self._add_task(name), host, "interrupted", times, "may still be running")
+
     def _add_result(self, task: int, host: str, status: str, times: tuple[float, float], note: str) -> int:
         self._result_count += 1
         run, (began, ended) = self._run, times
@@ -239,6 +249,8 @@ class _StartedRun:
 
 
 def _status(result: TaskResult) -> str:
+    if result.rescued:
+        return "rescued"
     if result.failed or result.unreachable:
         return "ignored" if result.ignored else "unreachable" if result.unreachable else "failed"
     return "skipped" if result.skipped else "changed" if result.changed else "ok"

@@ -15,7 +15,14 @@ if TYPE_CHECKING:
     Paint = Callable[[str, str], str]  # returns a text in a colour of `report.colour.PALETTE`
 
 LOCKED = "(the output is encrypted with another key)"
-_COLOURS = {"ok": "ok", "changed": "changed", "running": "verbose", "declined": "skip", "ignored": "warn"}
+_COLOURS = {
+    "ok": "ok",
+    "changed": "changed",
+    "running": "verbose",
+    "declined": "skip",
+    "ignored": "warn",
+    "rescued": "warn",
+}
 _NAMED_HOSTS = 6
 _RECAP_HOSTS = 30
 

@@ -6,26 +6,34 @@ import os
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.history.queries import later_changes
 from pyplay.planning.file.overrides import absolute, request_of
 from pyplay.planning.loading import load
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.plain_run import run_loaded
-from pyplay.resume.checkpoint import find
-from pyplay.resume.rehearsal import Rehearsal
-from pyplay.resume.replay import Replay
+from pyplay.resume import checkpoint_files, routes
+from pyplay.resume.checkpoint import open_file
+from pyplay.resume.configuration import restore
+from pyplay.resume.fingerprints import environment_digests
+from pyplay.resume.rehearsal import Findings, Rehearsal
+from pyplay.resume.replay import Choices, Replay
+from pyplay.resume.stopped_runs import find
 from pyplay.resume.tracking import concluding
+from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.opening import open_project, open_quietly
 from pyplay.run.remembering import remembered
 from pyplay.run.runs import run_playbooks
+from pyplay.source import inputs
+from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
+    from collections.abc import Generator, Iterator, Mapping, Sequence
 
     from pyplay.engine.context import RunContext
     from pyplay.resume.checkpoint import Checkpoint, CheckpointFile
+    from pyplay.resume.configuration import Restored
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
@@ -40,37 +48,60 @@ class ResumeRequest:
     Attributes:
         run: The id of the stopped run, or its start. None for the last one of the working directory.
         start: The task from which the hosts run again.
+        limit: The pattern of the hosts that go on.
+        done: The pattern of the hosts on which the task in doubt has finished.
+        is_check: Whether only to show what would happen.
         is_confirmed: Whether to go on without asking.
         overrides: Fields of `RunRequest` that replace those of the stopped run. Extra variables are added instead.
     """
 
     run: str | None
-    start: str | None
-    is_confirmed: bool
+    start: str | None = None
+    limit: str | None = None
+    done: str | None = None
+    is_check: bool = False
+    is_confirmed: bool = False
     overrides: Mapping[str, Any]
 
 
 def resume(request: ResumeRequest, caller: Caller) -> int:
     """Continue the stopped run, and return the exit code. Raises AuthorError."""
-    file = find(request.run)
-    run = _request_of(file, request.overrides)  # before the directory changes
+    if not request.is_check:
+        checkpoint_files.tidy()
+    file = open_file(find(request.run))
+    # These read their paths before the directory changes.
+    run = _request_of(file, request.overrides)
+    limit, done = (_pattern(name, text) for name, text in (("--limit", request.limit), ("--done", request.done)))
     try:
         os.chdir(file.directory)
     except OSError as error:
         message = f"cannot enter {file.directory}, where run {file.run_id} was started: {error.strerror}"
         raise AuthorError.of("checkpoint", message) from error
-    project, console = open_project(run, replace(caller, live=caller.live or file.options["live"]))
+    restored = file.configuration and restore(file.configuration, file.checkpoint(VaultSecrets()).environment)
+    caller = replace(caller, live=caller.live or file.options["live"], settings=restored and restored.settings)
+    project, console = open_project(run, caller)
     with console.logging_errors():
         checkpoint = file.checkpoint(project.vault)
         for text in checkpoint.secrets:
             project.secrets.add(text)
         playbooks = load(project)
-        rehearsal = _rehearse(project, file.checkpoint(project.vault), request.start)
-        _decide(request, file, rehearsal, console)
+        choices = Choices(start=request.start, limit=limit, done=done, is_confirmed=request.is_confirmed)
+        rehearsal = _rehearse(project, file.checkpoint(project.vault), choices)
+        risks = [*_other_surroundings(request, file, restored, rehearsal), *_later_changes(file, rehearsal)]
+        risks += rehearsal.risks.lines()
+        notes = [*rehearsal.notes.lines(), *_kept_settings(request, restored)]
+        lines = [*risks, *rehearsal.edits.lines(), *notes]
+        must_ask = bool(risks or (rehearsal.edits.lines() and request.start is None)) and not request.is_confirmed
+        if request.is_check:
+            console.write(project.secrets.mask(_outlook(file, rehearsal, lines, must_ask=must_ask)))
+            return 0
+        _decide(request, file, lines, console, must_ask=must_ask)
+    loops = frozenset(rehearsal.unclear_loops)
+    choices = replace(choices, start=rehearsal.start, answers=rehearsal.answers, confirmed_loops=loops)
 
     @contextmanager
     def replaying(context: RunContext) -> Generator[RunContext]:
-        replay = Replay(project, playbooks, context, checkpoint, start=rehearsal.start, answers=rehearsal.answers)
+        replay = Replay(project, playbooks, context, checkpoint, choices)
         file.claim()
         with concluding(replay, console):
             yield replay.engine_context()
@@ -80,6 +111,13 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
     return remembered(project, console, "resume", lambda: run_loaded(project, console, playbooks, replaying), words)
 
 
+def _pattern(option: str, text: str | None) -> str | None:
+    """Return a host pattern as it reads from any directory. Raises OptionsError if it is empty."""
+    if text is not None and not text.strip(", "):
+        raise OptionsError.of("resume-hosts", f"{option} is empty", help="name the hosts, or write `all`")
+    return text and ",".join(f"@{absolute(part[1:])}" if part.startswith("@") else part for part in text.split(","))
+
+
 def _request_of(file: CheckpointFile, overrides: Mapping[str, Any]) -> RunRequest:
     options, given = file.options, overrides.get("extra_vars", ())
     added = [f"@{absolute(text[1:])}" if text.startswith("@") else text for text in given]
@@ -87,14 +125,15 @@ def _request_of(file: CheckpointFile, overrides: Mapping[str, Any]) -> RunReques
     return request_of(options, {"verbose": options["verbose"], **overrides, **own})
 
 
-def _rehearse(earlier: Project, checkpoint: Checkpoint, start: str | None) -> Rehearsal:
+def _rehearse(earlier: Project, checkpoint: Checkpoint, choices: Choices) -> Rehearsal:
     """Return the concluded rehearsal. It reads the project anew, because a run changes what it has read."""
-    project, console = open_quietly(replace(earlier.request, planning=True), earlier.caller, earlier=earlier)
-    playbooks, rehearsals = load(project), list[Rehearsal]()
+    request = replace(earlier.request, planning=True, executor="local")
+    project, console = open_quietly(request, replace(earlier.caller, reporters=(), on_start=None), earlier=earlier)
+    playbooks, rehearsals, variables_read = load(project), list[Rehearsal](), set(inputs.variables_read)
 
     @contextmanager
     def rehearsing(context: RunContext) -> Generator[RunContext]:
-        rehearsal = Rehearsal(project, playbooks, context, checkpoint, start)
+        rehearsal = Rehearsal(project, playbooks, context, checkpoint, choices)
         rehearsals.append(rehearsal)
         yield rehearsal.engine_context()
 
@@ -106,26 +145,81 @@ def _rehearse(earlier: Project, checkpoint: Checkpoint, start: str | None) -> Re
     if rehearsals[0].was_interrupted:
         raise KeyboardInterrupt
     rehearsals[0].conclude()
+    inputs.variables_read.intersection_update(variables_read)  # the real run may stop before it reads the others
     return rehearsals[0]
 
 
-def _decide(request: ResumeRequest, file: CheckpointFile, rehearsal: Rehearsal, console: Console) -> None:
-    """Show what is in doubt, and return if the user has decided to go on. Raises AuthorError otherwise."""
-    hosts = [host for host, cursor in rehearsal.cursors.items() if cursor.stop or cursor.is_live]
-    later = later_changes(file.run_id, hosts)
-    for host, later_run in (later or {}).items():
-        rehearsal.risks.add(host, f"was changed by the later run {later_run}")
-    edits, risks = rehearsal.edits.lines(), rehearsal.risks.lines()
-    if later is None:
-        risks.append("the history does not have this run, so it is unknown whether later runs have changed its hosts")
+def _other_surroundings(
+    request: ResumeRequest, file: CheckpointFile, restored: Restored | None, rehearsal: Rehearsal
+) -> Iterator[str]:
+    """Yield how the run would go on in other surroundings than it had."""
+    project, checkpoint = rehearsal.project, rehearsal.checkpoint
+    if restored is None:
+        sources = ", ".join(project.options.inventory_sources) or "none"
+        yield (
+            "an earlier version of pyplay stopped the run, and did not record its settings, environment, addresses "
+            f"and loop positions; it would go on with those of now (inventory: {sources}; "
+            f"configuration file: {project.settings.config_file or 'none'})"
+        )
+    for name in restored.lost if restored else ():
+        if not (request.overrides.get(name) or file.options.get(name)):
+            yield f"the setting {name} held a password, so it was not stored, and it has another value now"
     if file.options["step"]:
-        risks.append("the run had --step, but the remaining tasks would run without a question")
-    lines = [*risks, *edits]
+        yield "the run had --step, but the remaining tasks would run without a question"
+    for name, digest in environment_digests(checkpoint.environment).items():
+        if digest != checkpoint.environment[name]:
+            yield f"the environment variable {name!r}, which the run has read, has another value now"
+    added = project.request.extra_vars[len(file.options["extra_vars"]) :]
+    variables = parse_extra_vars(added, project.vault, lambda _: None, merging=False)
+    chosen, moved = routes.chosen_parts(request.overrides, variables), Findings()
+    for host in rehearsal.contacted_hosts():
+        old, new = checkpoint.routes.get(host), rehearsal.routes.get(host)
+        if old and new and (changes := routes.changes(old, new, chosen)):
+            moved.add(host, f"leads elsewhere: {changes}")
+    yield from moved.lines()
+
+
+def _later_changes(file: CheckpointFile, rehearsal: Rehearsal) -> list[str]:
+    """Return what other runs may have done to the hosts that go on."""
+    hosts_by_run: dict[str, list[str]] = {}
+    for host, cursor in rehearsal.cursors.items():
+        if (cursor.stop or cursor.is_live) and not rehearsal.is_held(host):
+            hosts_by_run.setdefault(cursor.stop.run if cursor.stop else file.run_id, []).append(host)
+    changed = Findings()
+    for run_id, hosts in hosts_by_run.items():
+        if (later := later_changes(run_id, hosts)) is None:
+            return ["the history does not have this run, so it is unknown whether later runs have changed its hosts"]
+        for host, later_run in later.items():
+            changed.add(host, f"was changed by the later run {later_run}")
+    return changed.lines()
+
+
+def _kept_settings(request: ResumeRequest, restored: Restored | None) -> list[str]:
+    names = [name for name in restored.overruled if name not in request.overrides] if restored else []
+    return [f"these settings keep the values that the run had: {', '.join(names)}"] if names else []
+
+
+def _outlook(file: CheckpointFile, rehearsal: Rehearsal, lines: Sequence[str], *, must_ask: bool) -> str:
+    """Return the text of `--check`."""
+    places, checkpoint = Findings(), rehearsal.checkpoint
+    for host, place in sorted(rehearsal.outlook.items()):
+        pending = checkpoint.stops[host].pending if host in checkpoint.stops else ()
+        handlers = ", ".join(checkpoint.handler_labels.get(key, key) for key in pending)
+        places.add(host, place + (f"; pending handlers: {handlers}" if handlers else ""))
+    parts = [[f"Run {file.run_id} of {', '.join(file.options['playbooks'])}:", *places.lines(most=None)]]
+    parts += [["Resume would ask about this:" if must_ask else "Before it goes on:", *lines]] if lines else []
+    return "".join("\n  ".join(part) + "\n" for part in parts)
+
+
+def _decide(
+    request: ResumeRequest, file: CheckpointFile, lines: list[str], console: Console, *, must_ask: bool
+) -> None:
+    """Show the `lines`, and return if the user has decided to go on. Raises AuthorError otherwise."""
     if len(lines) > _MAX_LINES:
-        lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more"]
+        lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more, which `pyplay resume --check` shows"]
     if lines:
         console.remark("\n  ".join([f"Before run {file.run_id} goes on:", *lines]))
-    if request.is_confirmed or not (risks or (edits and request.start is None)):
+    if not must_ask:
         return
     terminal = console.terminal
     answer = terminal.ask("Go on anyway? [y/N] ", echo=True) if terminal.interactive else None

@@ -3,6 +3,8 @@
 The file is the line `pyplay checkpoint FORMAT`, followed by a compressed pickle that is encrypted with the user's key.
 Pickle keeps the types that say whether a text is trusted or secret. It is safe here because nothing is unpickled unless
 the key has authenticated it. Vault passwords are left out, although encrypted values refer to them.
+
+The pickle has the fields of a record by position. A new field goes last, and its default is what older files mean.
 """
 
 from __future__ import annotations
@@ -10,29 +12,38 @@ from __future__ import annotations
 import io
 import os
 import pickle
+import re
 import zlib
-from dataclasses import field
+from dataclasses import field, fields
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
+from pyplay.contract.loop_progress import LoopProgress, digest
+from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.resume import checkpoint_files
 from pyplay.resume.pending_files import write_private
 from pyplay.source.sealing import BrokenSealError, ensure_key, find_key
 from pyplay.source.vault import VaultSecrets
-from pyplay.startup.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.contract.messages import ItemResult, TaskResult
+    from pyplay.resume.configuration import Configuration
     from pyplay.run.project import Project
 
-FORMAT = 1
+FORMAT = 2
 """Raise this whenever a stored class changes, including the results of `contract.messages`."""
-_HEADER = f"pyplay checkpoint {FORMAT}\n".encode()
+_HEADER = re.compile(rb"pyplay checkpoint (\d{1,9})\n")
 _PURPOSE = "checkpoint"
 RUN_AGAIN = "run the playbook again, with --run-pending-handlers"
+
+Doubt = Literal["", "unknown", "cancelled", "still running", "may still be running", "finished"]
+"""What is known about a task that was sent and not answered: nothing, or the `StopState` after an interrupt."""
+
+StepKey = tuple[str, tuple[str, ...]]
+"""The `address` and `include_items` of a step."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -42,10 +53,12 @@ class Step:
     Attributes:
         address: See `step_address`.
         outcome: As in `journal.Entry`. None for a task that has to run again.
-        items: The finished loop items of a task that has to run again.
+        items: What format 1 has instead of `loop`: the finished items, without their positions.
         fingerprint: What the task was made of; see `fingerprints`.
         include_items: The items of the looped includes around the task; see `fingerprints.include_items`.
         namesakes: For a task that has to run again, the definitions of all tasks that share its name and file.
+        loop: The loop of an include, or of a task that has to run again.
+        doubt: Empty unless the task, or one of its items, was sent and not answered.
     """
 
     address: str
@@ -55,6 +68,13 @@ class Step:
     items: Sequence[ItemResult] = ()
     include_items: tuple[str, ...] = ()
     namesakes: Sequence[str] = ()
+    loop: LoopProgress | None = None
+    doubt: Doubt = ""
+
+    @property
+    def key(self) -> StepKey:
+        """What tells the step from the host's others, except from those for an equal item of an include."""
+        return self.address, self.include_items
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,8 +86,9 @@ class Stop:
         places: The tasks that failed or were running. Only the graph strategy can leave several.
         unstarted: The addresses of the tasks that the graph strategy had left for later, in favour of following ones.
         pending: Its pending handlers; see `pending_handlers`.
-        uncertainties: What is not known about its last tasks.
+        uncertainties: What is not known about tasks other than the `places`.
         has_recovered: Whether tasks of `rescue` or `always` ran after the failure.
+        run: The id of the run in which the host was last looked at, if that is not the checkpoint's own.
     """
 
     description: str
@@ -76,6 +97,7 @@ class Stop:
     pending: Mapping[str, str] = field(default_factory=dict[str, str])
     uncertainties: Sequence[str] = ()
     has_recovered: bool = False
+    run: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -90,6 +112,8 @@ class Checkpoint:
         handler_labels: The names of the pending handlers, by key.
         answers, orders: As in `Journal`, without the private answers.
         secrets: The texts to mask, since the stored results may contain them.
+        routes: Where the hosts and the delegates led; see `routes`.
+        environment: The digests of the environment variables that lookups have read, by name.
     """
 
     steps: Mapping[str, Sequence[Step]]
@@ -100,16 +124,22 @@ class Checkpoint:
     answers: Mapping[tuple[str, str], Any]
     orders: Mapping[str, Sequence[str]]
     secrets: Sequence[str]
+    routes: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, "Mapping[str, str]"])
+    environment: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
 @dataclass(frozen=True, slots=True)
 class CheckpointFile:
-    """A decrypted file. `options` and `directory` are those of the stopped command."""
+    """A decrypted file. `options` and `directory` are those of the stopped command.
+
+    Format 1 has no `configuration`.
+    """
 
     path: Path
     options: Mapping[str, Any]
     directory: str
     _content: bytes
+    configuration: Configuration | None = None
 
     @property
     def run_id(self) -> str:
@@ -124,19 +154,53 @@ class CheckpointFile:
                 del pid
                 return vault
 
+            def find_class(self, module_name: str, global_name: str, /) -> Any:
+                found = super().find_class(module_name, global_name)
+                return _with_defaults(found) if found in (Checkpoint, Stop, Step, TaskResult, ItemResult) else found
+
         try:
-            return Unpickler(io.BytesIO(self._content)).load()
+            checkpoint: Checkpoint = Unpickler(io.BytesIO(self._content)).load()
         except (pickle.UnpicklingError, AttributeError, ImportError, TypeError, ValueError) as error:
             raise _unusable(self.run_id, f"this version of pyplay cannot read it ({error})") from error
+        stops = {
+            host: replace(stop, places=[*map(_with_loop, stop.places)], run=stop.run or self.run_id)
+            for host, stop in checkpoint.stops.items()
+        }
+        return replace(checkpoint, stops=stops)
 
     def claim(self) -> None:
         """Delete the file, so that nobody can run its remaining tasks a second time. Raises AuthorError."""
-        try:
-            self.path.unlink()
-        except FileNotFoundError:
-            raise AuthorError.of("checkpoint", f"run {self.run_id} has been resumed or repeated meanwhile") from None
-        except OSError as error:
-            raise _unusable(self.run_id, f"it cannot be marked as used ({error})") from error
+        discard(self.path)
+
+
+def discard(path: Path) -> None:
+    """Delete the checkpoint at `path`. Raises AuthorError."""
+    run_id = path.name.partition(".")[0]
+    try:
+        path.unlink()
+    except FileNotFoundError:
+        raise AuthorError.of("checkpoint", f"run {run_id} has been resumed or repeated meanwhile") from None
+    except OSError as error:
+        raise _unusable(run_id, f"it cannot be deleted ({error})") from error
+
+
+def _with_defaults(record: Any) -> type:
+    """Return a stand-in for the class `record`. Its instances turn into records, even without the last fields."""
+    names = [each.name for each in fields(record)]
+
+    def set_state(self: Any, state: Sequence[Any]) -> None:
+        object.__setattr__(self, "__class__", record)
+        record.__init__(self, **dict(zip(names, state, strict=False)))
+
+    return type(record.__name__, (record,), {"__slots__": (), "__setstate__": set_state})
+
+
+def _with_loop(place: Step) -> Step:
+    """Return `place` with the `items` of format 1 as a `loop`, which has only the finished items."""
+    if not place.items:
+        return place
+    values = (item.result.get(item.result.get("ansible_loop_var", "item"), item.label) for item in place.items)
+    return replace(place, items=(), loop=LoopProgress([*map(digest, values)], dict(enumerate(place.items))))
 
 
 class _Pickler(pickle.Pickler):
@@ -144,51 +208,33 @@ class _Pickler(pickle.Pickler):
         return "vault" if type(obj) is VaultSecrets else None
 
 
-def save(project: Project, checkpoint: Checkpoint) -> None:
+def save(project: Project, checkpoint: Checkpoint, configuration: Configuration) -> None:
     """Write the checkpoint of a run. Raises OSError, AuthorError if the key is unusable, and what pickle raises."""
     run_id, request, content = project.run_id, project.request, io.BytesIO()
     options = {**request.options(), "live": project.caller.live}
     _Pickler(content, pickle.HIGHEST_PROTOCOL).dump(checkpoint)
-    data = zlib.compress(pickle.dumps((options, str(Path.cwd()), content.getvalue())), 1)
+    data = zlib.compress(pickle.dumps((options, str(Path.cwd()), content.getvalue(), configuration)), 1)
     encrypted = ensure_key(os.environ).derive(_PURPOSE).seal(data, run_id)
-    write_private(checkpoint_files.directory(), checkpoint_files.name_for(run_id, request), _HEADER + encrypted)
+    header = f"pyplay checkpoint {FORMAT}\n".encode()
+    write_private(checkpoint_files.directory(), checkpoint_files.name_for(run_id, project), header + encrypted)
 
 
-def find(run: str | None) -> CheckpointFile:
-    """Open the checkpoint whose id starts with `run`, by default the working directory's last. Raises AuthorError."""
-    checkpoint_files.tidy()
-    names = checkpoint_files.names()
-    is_last = run in (None, "last")
-    part = checkpoint_files.project_part()
-    found = [name for name in names if part in name][-1:] if is_last else [n for n in names if n.startswith(run or "")]
-    if len(found) != 1:
-        ids = ", ".join(name.partition(".")[0] for name in (found or names)[-10:])
-        problem = "no stopped run of this directory" if is_last else f"no stopped run '{run}'"
-        if found:
-            raise AuthorError.of("no-checkpoint", f"several runs start with '{run}'", help=f"name one of {ids}")
-        hints = [
-            f"a stopped run is kept until it is resumed or succeeds, for at most {checkpoint_files.KEPT_DAYS} days",
-            f"a run that was killed cannot be resumed: {RUN_AGAIN}",
-            "an apply is not resumed: make a new plan",
-            *([f"these runs can be resumed: {ids}"] if ids else ()),
-        ]
-        raise AuthorError.of("no-checkpoint", f"there is {problem} to resume", help="\n".join(hints))
-    return _open(Path(checkpoint_files.directory(), found[0]))
-
-
-def _open(path: Path) -> CheckpointFile:
+def open_file(path: Path) -> CheckpointFile:
+    """Decrypt the checkpoint at `path`. Raises AuthorError."""
     run_id = path.name.partition(".")[0]
     try:
         data = path.read_bytes()
     except OSError as error:
         raise _unusable(run_id, str(error)) from error
-    if not data.startswith(_HEADER):
-        raise _unusable(run_id, "it is damaged, or another version of pyplay wrote it")
+    if (header := _HEADER.match(data)) is None:
+        raise _unusable(run_id, "it is damaged")
+    if int(header[1]) > FORMAT:
+        raise _unusable(run_id, f"a newer version of pyplay wrote it, in format {int(header[1])}")
     key = find_key(os.environ)
     if key is None:
         raise _unusable(run_id, "the key that encrypted it is missing")
     try:
-        decrypted = key.derive(_PURPOSE).unseal(data[len(_HEADER) :], run_id)
+        decrypted = key.derive(_PURPOSE).unseal(data[header.end() :], run_id)
     except BrokenSealError:
         raise _unusable(run_id, "it is damaged, or was encrypted with another key") from None
     return CheckpointFile(path, *pickle.loads(zlib.decompress(decrypted)))  # noqa: S301  # authenticated above

@@ -1,7 +1,7 @@
 """Name, find and delete the checkpoint files in the user's state directory.
 
 A file is named `RUN.PROJECT.COMMAND`. PROJECT is a digest of the working directory, and COMMAND is a digest of the
-extra variables and the options that select hosts and tasks. So nothing has to be decrypted to find a checkpoint, or to
+extra variables and of what selects hosts and tasks. So nothing has to be decrypted to find a checkpoint, or to
 see that it is obsolete.
 """
 
@@ -19,7 +19,7 @@ from pyplay.source.state import state_directory
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
-    from pyplay.run.request import RunRequest
+    from pyplay.run.project import Project
 
 KEPT_DAYS = 7
 _NAME = late_pattern(r"[0-9a-f-]+(\.[0-9a-f]{16}){2}")
@@ -38,28 +38,41 @@ def names() -> list[str]:
         return []
 
 
+def unexpired() -> list[str]:
+    """Return those of `names` that have not expired."""
+    return [name for name in names() if not _has_expired(name)]
+
+
+def _has_expired(name: str) -> bool:
+    try:
+        return time.time() - os.stat(f"{directory()}/{name}").st_mtime > KEPT_DAYS * 86400
+    except OSError:
+        return True
+
+
 def project_part() -> str:
     """Return the part of a name that stands for the working directory. Raises OSError."""
     return f".{_digest(os.getcwd())}."
 
 
-def name_for(run_id: str, request: RunRequest) -> str:
-    """Return the name for a run of `request` in the working directory. Raises OSError."""
-    paths = [[*map(os.path.normpath, group)] for group in (request.playbooks, request.inventory)]
-    selection = (paths, request.limit, [*request.tags], [*request.skip_tags], request.start_at_task)
+def name_for(run_id: str, project: Project) -> str:
+    """Return the name for a run of `project` in the working directory. Raises OSError."""
+    request, settings = project.request, project.settings
+    inventory = request.inventory or (project.options.inventory_sources if "inventory" in settings.origins else ())
+    paths = [[*map(os.path.normpath, group)] for group in (request.playbooks, inventory)]
+    tags = [*(request.tags or settings.tags_run)], [*(request.skip_tags or settings.tags_skip)]
+    selection = (paths, request.limit, *tags, request.start_at_task)
     if request.extra_vars:
         selection += (_keyed_digest(repr([*request.extra_vars])),)
     return run_id + project_part() + _digest(repr(selection))
 
 
-def tidy(succeeded: RunRequest | None = None) -> None:
+def tidy(succeeded: Project | None = None) -> None:
     """Delete the checkpoints that have expired, and those of the command that has just `succeeded`."""
     for name in names():
         with suppress(OSError):
-            path = f"{directory()}/{name}"
-            is_obsolete = succeeded is not None and name.endswith(name_for("", succeeded))
-            if is_obsolete or time.time() - os.stat(path).st_mtime > KEPT_DAYS * 86400:
-                os.unlink(path)
+            if _has_expired(name) or (succeeded is not None and name.endswith(name_for("", succeeded))):
+                os.unlink(f"{directory()}/{name}")
 
 
 def _keyed_digest(text: str) -> str:

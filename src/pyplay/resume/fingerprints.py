@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import glob
 import hashlib
+import os
 import re
 import time
 from contextlib import suppress
@@ -22,7 +23,6 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import stable_address
-from pyplay.playbook.model import TaskKind
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import VaultText
 from pyplay.templating.scope import MISSING
@@ -61,8 +61,13 @@ def step_address(task: Task, plays: Mapping[int, Play]) -> str:
 
 
 def item_digest(item_vars: Mapping[str, Any]) -> str:
-    """Return the digest of the loop item among `item_vars`, as `LOOP` has it."""
+    """Return the digest of the loop item among `item_vars`, as `include_items` has it."""
     return _parts(item_vars.get(item_vars.get("ansible_loop_var", "")))[0]
+
+
+def environment_digests(names: Iterable[str]) -> dict[str, str]:
+    """Return the digests of these environment variables, by name."""
+    return {name: _parts(os.environ.get(name))[0] for name in sorted(names)}
 
 
 def include_items(task: Task) -> tuple[str, ...]:
@@ -131,6 +136,26 @@ class Fingerprints:
                 words |= more_words - seen_words
                 names |= more_names - seen_names
         return self._shared.setdefault(tuple(sorted(parts.items())), parts)
+
+    def variables_of(self, task: Task, host: str, produced: Collection[str], condition: Any = None) -> set[str]:
+        """Return the variables that `task` may read on `host`, also through others. `condition` selects that part."""
+        expressions = _texts(
+            task.args.get(traits_of(task.resolved_action).expression) if condition is None else condition
+        )
+        words = {word for text in expressions for word in _WORD.findall(text)}
+        words |= self._parts_of_task(task)[1] if condition is None else set[str]()
+        seen = set[str]()
+        with suppress(AuthorError):  # a file of variables cannot be read
+            scope = self._scope(task, host)
+            while words:
+                seen.add(word := words.pop())
+                if (
+                    not _is_state(word, produced)
+                    and (value := scope.get(word)) is not MISSING
+                    and not scope.is_fact(word)
+                ):
+                    words |= self._parts_of_value(value)[1] - seen
+        return seen | words
 
     def _scope(self, task: Task, host: str) -> Scope:
         return self._context.variables.templar(host, self._plays[task.play_id], task).scope
@@ -217,11 +242,6 @@ def _digests_of_items(task: Task, loop: Any) -> str | None:
         return None
     items = [{"key": key, "value": value} for key, value in loop.items()] if is_map(loop) else loop
     if not is_list(items):
-        return None
-    # An include's calls have the rendered and flattened items, and must be found by these digests.
-    if task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE) and (
-        any(map(_EXPRESSION.search, _texts(items))) or (task.loop_with == "items" and any(map(is_list, items)))
-    ):
         return None
     return " ".join([_ITEMS, *(_parts(item)[0] for item in items)])
 

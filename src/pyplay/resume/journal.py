@@ -7,6 +7,8 @@ from collections import defaultdict
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.contract.loop_progress import LoopProgress
+from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.render import flattened
@@ -16,22 +18,22 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Block
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_key
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.contract.executor import StoppedTask
-    from pyplay.contract.messages import ItemResult, Round, TaskResult
+    from pyplay.contract.messages import ItemResult, LoopStart, Round
     from pyplay.engine.batch import Batch
     from pyplay.engine.context import Observer, RunContext
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.engine.state import HostState
     from pyplay.playbook.model import Play, Task
+    from pyplay.resume.checkpoint import Doubt
     from pyplay.run.project import Project
 
-_MAX_NAMED_HOSTS = 5
+MAX_NAMED_HOSTS = 5
 
 
 class Entry:
@@ -45,16 +47,34 @@ class Entry:
             depend on nothing else.
         ended: When the task ended, or else when it was sent.
         has_failed: Whether the task failed or its host was unreachable, and that was not ignored.
-        items: The loop items that have finished, as long as the task has not succeeded.
+        loop: How far its loop has come. Once the task has succeeded, only an include keeps it.
+        answered: The positions of the items that have ended in this run.
+        doubt: See `checkpoint.Step`.
     """
 
-    __slots__ = ("batch", "ended", "has_failed", "is_guarded", "is_recovering", "items", "outcome", "task")
+    __slots__ = (
+        "answered", "batch", "doubt", "ended", "has_failed", "is_guarded", "is_recovering", "loop", "outcome", "task",
+    )  # fmt: skip
 
     def __init__(self, task: Task, batch: int, flags: tuple[bool, bool]) -> None:
         self.task, self.batch, self.has_failed, self.ended = task, batch, False, time.time()
         self.is_guarded, self.is_recovering = flags
         self.outcome: TaskResult | tuple[bool, bool, tuple[str, ...]] | None = None
-        self.items: list[ItemResult] | None = None
+        self.loop: LoopProgress | None = None
+        self.answered: set[int] | None = None
+        self.doubt: Doubt = ""
+
+    def leave_unanswered(self, doubt: Doubt, begun: int | None = None) -> None:
+        """Record that no further answer will come. `begun` is as in `StoppedTask`."""
+        if not traits_of(self.task.resolved_action).contacts_host or begun == 0:
+            return
+        if self.loop is None:
+            self.doubt = doubt
+            return
+        sent = range(len(self.loop.digests) if begun is None else begun)
+        if unanswered := set(sent).difference(self.answered or (), self.loop.finished):
+            self.loop.in_doubt.update(unanswered)
+            self.doubt = doubt
 
 
 class Journal:
@@ -68,7 +88,7 @@ class Journal:
         answers: The answers to `vars_prompt`, by play address and name.
         private_answers: The keys of the `answers` that must not be stored.
         orders: The order of the hosts of each play that has an `order`, by play address.
-        stopped: The tasks that an interrupt has left without a result.
+        delegates: The hosts that tasks were delegated to.
         staged: The tasks that the graph strategy has run inside a block, each with its stage's outermost one.
         rescued: Those of them whose failure is handled within the stage.
         last_stages: By host, the tasks and blocks of its latest stage.
@@ -84,7 +104,7 @@ class Journal:
         self.answers: dict[tuple[str, str], Any] = {}
         self.private_answers: set[tuple[str, str]] = set()
         self.orders: dict[str, list[str]] = {}
-        self.stopped: Sequence[StoppedTask] = ()
+        self.delegates: set[str] = set()
         self.was_interrupted, self.began = False, time.time()
         self.staged: dict[Task, Block] = {}
         self.last_stages: dict[str, Sequence[Task | Block]] = {}
@@ -113,6 +133,10 @@ class Journal:
     def is_dry(self) -> bool:
         """Whether the run must leave nothing behind."""
         return self.project.request.check or self.project.request.planning
+
+    def held_hosts(self) -> set[str]:
+        """Return the unfinished hosts of an earlier run that this one leaves for later."""
+        return set()
 
     def end_playbook(self, unfinished: Collection[str] = ()) -> None:
         """Drop the pending handlers that the finished hosts have passed by, such as after `meta: end_host`."""
@@ -212,17 +236,33 @@ class Journal:
                 self.entries[host].append(entry)
         return self.context.observer.rounds(iterator, task, rounds)
 
+    def _entry_of(self, host: str, task_id: int) -> Entry | None:
+        task = self.context.loader.tasks.get(task_id)
+        return task and self._open.get((host, task.address))
+
+    def loop_began(self, start: LoopStart) -> None:
+        """Remember the loop's items."""
+        if entry := self._entry_of(start.host, start.task_id):
+            entry.loop = entry.loop.carried_over(start.digests) if entry.loop else LoopProgress(start.digests)
+            entry.answered = set()
+
     def item_received(self, task: Task, item: ItemResult) -> None:
-        """Remember a finished loop item. The first change makes the handlers pending, since the loop may never end."""
+        """Remember how a loop item has ended. The first change makes the handlers pending: the loop may never end."""
         entry, result = self._open.get((item.host, task.address)), item.result
-        if entry and not (item.retry or result.get("failed") or result.get("unreachable") or result.get("skipped")):
-            entry.items = entry.items or []
-            changes = (earlier.result.get("changed") for earlier in reversed(entry.items))
-            if task.notify and result.get("changed") and not any(changes):
-                self.notify_for(item.host, task)
-            if "ansible_facts" in result and not traits_of(task.resolved_action).contacts_host:
-                item = replace(item, result={**result, "ansible_facts": {}})  # it will run again, and may be large
-            entry.items.append(item)
+        if entry is None or entry.loop is None or entry.answered is None or item.retry:
+            return
+        loop = entry.loop
+        entry.answered.add(item.index)
+        if item.in_doubt:
+            loop.in_doubt.add(item.index)
+            entry.doubt = "unknown"
+        elif not result.get("unreachable"):
+            loop.in_doubt.discard(item.index)
+            if not result.get("skipped") and (item.ignored or not result.get("failed")):
+                changes = (earlier.result.get("changed") for earlier in reversed(loop.finished.values()))
+                if task.notify and result.get("changed") and not result.get("failed") and not any(changes):
+                    self.notify_for(item.host, task)
+                loop.finished[item.index] = item
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Complete the task's entry."""
@@ -236,7 +276,14 @@ class Journal:
             entry = entries[-1]
         entry.outcome = result if _is_needed_whole(result) else (result.changed, result.skipped, result.notify)
         entry.ended = time.time()
-        entry.has_failed, entry.items = has_failed, entry.items if has_failed else None
+        entry.has_failed, entry.loop = has_failed, entry.loop if has_failed or result.includes else None
+        if result.in_doubt and has_failed:
+            entry.leave_unanswered("unknown")
+        elif not (entry.loop.in_doubt if entry.loop else has_failed and result.unreachable):
+            entry.doubt = ""
+        entry.answered = None
+        if result.delegate:
+            self.delegates.add(result.delegate)
         self.pending.result_received(iterator, task, result)
         if result.notify and result.changed and not result.failed and self._misspelt(result.notify):
             self.notify_for(host, task, result.notify)  # the run is about to end with an error
@@ -290,7 +337,20 @@ class Journal:
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         """Remember what became of the running tasks."""
-        self.stopped, self.was_interrupted = stopped, True
+        self.was_interrupted = True
+        tasks = {(task.host, task.task_id): task for task in stopped}
+        for (host, _), entry in self._open.items():
+            task = tasks.get((host, entry.task.id))
+            for item in task.items if task else ():
+                self.item_received(entry.task, item)
+            entry.leave_unanswered(task.state if task else "unknown", task.begun if task else None)
+        self._open.clear()
+
+    def abandon_running(self) -> list[tuple[str, Task]]:
+        """Return the hosts and tasks that will get no answer because an error has ended the run, and record that."""
+        for entry in self._open.values():
+            entry.leave_unanswered("unknown")
+        return [(host, entry.task) for (host, _), entry in self._open.items() if entry.doubt]
 
 
 def _flags_of(state: HostState) -> tuple[bool, bool]:
@@ -313,9 +373,20 @@ def _is_needed_whole(result: TaskResult) -> bool:
     )
 
 
-def some_of(hosts: Sequence[str]) -> str:
-    """Return the first few `hosts` for a message. A host's data may have chosen a name, through `add_host`."""
-    more = len(hosts) - _MAX_NAMED_HOSTS
-    return ", ".join(host if host.isprintable() else repr(host) for host in hosts[:_MAX_NAMED_HOSTS]) + (
-        f" and {more} more" if more > 0 else ""
-    )
+def names_set_by(outcome: object) -> set[str]:
+    """Return the names of the variables that a task with this `outcome` has set, on whichever host."""
+    if not isinstance(outcome, TaskResult):
+        return set()
+    stored = (name for by_host in outcome.store.values() for values in by_host.values() for name in values)
+    return {*filter(None, [outcome.register]), *(outcome.register_vars or ()), *stored}
+
+
+def may_report_change(task: Task) -> bool:
+    """Whether `changed_when` leaves it open that `task` notifies its handlers."""
+    return not any(condition is False for condition in task.changed_when)
+
+
+def some_of(hosts: Sequence[str], most: int | None = MAX_NAMED_HOSTS) -> str:
+    """Return the first `most` of `hosts` for a message. A host's data may have chosen a name, through `add_host`."""
+    names = [host if host.isprintable() else repr(host) for host in hosts[:most]]
+    return ", ".join(names) + (f" and {len(hosts) - len(names)} more" if len(hosts) > len(names) else "")

@@ -1,126 +1,96 @@
 """Answer the engine with a checkpoint's results, until each host has reached the place where it stopped.
 
 A host is *live* from then on, and really runs its tasks. A host that had finished never becomes live, unless `--from`
-sends it back.
+sends it back. A host that `--limit` leaves out is *held*: it replays its steps, and leaves the run at its place.
 """
 
 from __future__ import annotations
 
-from collections import deque
+from contextlib import suppress
+from dataclasses import field
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract.messages import TaskResult
+from pyplay.contract.messages import ItemResult, LoopStart, TaskResult
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.outcome import skip
 from pyplay.engine.selection import walk
-from pyplay.playbook.addresses import SEPARATOR, stable_address
+from pyplay.inventory.patterns import names_within
+from pyplay.playbook.addresses import stable_address
 from pyplay.playbook.model import Task
-from pyplay.resume.fingerprints import Fingerprints, include_items, item_digest, removed_items, step_address
-from pyplay.resume.journal import Journal
+from pyplay.resume.checkpoint import Stop
+from pyplay.resume.cursor import Cursor
+from pyplay.resume.fingerprints import Fingerprints, include_items, step_address
+from pyplay.resume.journal import Journal, may_report_change
 from pyplay.resume.pending_handlers import handler_key, name_digest
 from pyplay.resume.quiet import QuietReporter, QuietStats
-from pyplay.startup.dataclass import replace
+from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.finished_items import FinishedItems, ResumedRound
+from pyplay.tasks.keywords import notifications_of
+from pyplay.tasks.loops import evaluate_loop, has_loop
+from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.contract.executor import Executor
+    from pyplay.contract.loop_progress import LoopProgress
     from pyplay.contract.messages import Round
     from pyplay.engine.announcer import Announcer
+    from pyplay.engine.batch import Batch
     from pyplay.engine.context import RunContext
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.engine.stats import Stats
+    from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play
-    from pyplay.resume.checkpoint import Checkpoint, Step, Stop
+    from pyplay.resume.checkpoint import Checkpoint, Step, StepKey
+    from pyplay.resume.cursor import Revision
     from pyplay.run.project import Project
+    from pyplay.tasks.loops import Loop
+
+    Reviser = Callable[[TaskResult, Sequence[str]], TaskResult]
+
+_DONE = "The task has finished in the stopped run, as --done says. Its result is not known"
 
 
-class Cursor:
-    """How far one host has come in its `steps`. `stop` is None if the host had finished.
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Choices:
+    """What the user has decided.
 
     Attributes:
-        replayed: The task that each step has answered so far, by the step's index.
-        places: The tasks that have to run again and have not been reached yet, by address.
-        dropped: The indexes of the steps that ran for an item which its include no longer has.
-        is_rewound: Whether `--from` has made the host forget its remaining steps.
+        start: The address of the task from which the hosts run again.
+        limit: The pattern of the hosts that go on.
+        done: The pattern of the hosts on which the task in doubt has finished.
+        answers: The known answers to `vars_prompt`.
+        is_confirmed: Whether to go on in any loop whose finished items are unclear.
+        confirmed_loops: Otherwise, the hosts and addresses at which to do that.
     """
 
-    def __init__(self, steps: Sequence[Step], stop: Stop | None, *, is_live: bool = False) -> None:
-        self.steps, self.stop, self.is_live, self.is_rewound = [*steps], stop, is_live, False
-        self.dropped: set[int] = set()
-        self._last = len(steps) - 1
-        self.replayed: dict[int, Task] = {}
-        self.places = {step.address: step for step in (stop.places if stop else ())}
-        self._remaining: dict[str, deque[int]] = {}
-        for index, step in enumerate(steps):
-            self._remaining.setdefault(step.address, deque()).append(index)
+    start: str | None = None
+    limit: str | None = None
+    done: str | None = None
+    answers: Mapping[tuple[str, str], Any] = field(default_factory=dict[tuple[str, str], Any])
+    is_confirmed: bool = False
+    confirmed_loops: frozenset[tuple[str, str]] = frozenset()
 
-    @property
-    def is_past_steps(self) -> bool:
-        """Whether the last step has been replayed."""
-        return self._last < 0 or self._last in self.replayed
 
-    def ends_in(self, address: str) -> bool:
-        """Whether the host has stopped at the task at `address`, or among the tasks that it includes."""
-        ends = [*self.places, *(step.address for step in self.steps[-1:])] if self.stop else []
-        return any(end == address or end.startswith(address + SEPARATOR) for end in ends)
+class _Selection:
+    """The hosts that `pattern` matches, also among those that the run adds to `inventory`."""
 
-    def has_step(self, address: str) -> bool:
-        """Whether a step is left for the task at `address`."""
-        return bool(self._remaining.get(address))
+    def __init__(self, inventory: Inventory, pattern: str) -> None:
+        self._inventory, self._pattern = inventory, pattern
+        self._matches: dict[str, bool] = {}
 
-    def drop_items(self, index: int, items: Collection[str]) -> None:
-        """Forget the `items` of the include whose step has this `index`, and what has run for them."""
-        include = self.steps[index]
-        if not isinstance(result := include.outcome, TaskResult):
-            return
-        calls = tuple(call for call in result.includes if item_digest(call.item_vars) not in items)
-        self.steps[index] = replace(include, outcome=replace(result, includes=calls))
-        starts = {(*include.include_items, item) for item in items}
-
-        def is_inside(step: Step) -> bool:
-            start = step.include_items[: len(include.include_items) + 1]
-            return start in starts and step.address.startswith(include.address + SEPARATOR)
-
-        self.places = {key: place for key, place in self.places.items() if not is_inside(place)}
-        for inner, step in enumerate(self.steps):
-            if is_inside(step) and inner in self._remaining[step.address]:
-                self._remaining[step.address].remove(inner)
-                self.dropped.add(inner)
-        while self._last in self.dropped:
-            self._last -= 1
-
-    def take(self, address: str, task: Task) -> int:
-        """Return the index of the step at `address` that answers `task`.
-
-        The order of an include's items depends on the other hosts, so the step of the same item is preferred.
-        """
-        remaining, items = self._remaining[address], include_items(task)
-        index = next((index for index in remaining if self.steps[index].include_items == items), remaining[0])
-        remaining.remove(index)
-        self.replayed[index] = task
-        return index
-
-    def may_run(self, address: str) -> bool:
-        """Whether the host runs a task that has no step. It does not if it had already come past that point."""
-        if self.is_live or self.stop is None:
-            return self.is_live
-        return address in self.places or address in self.stop.unstarted or self.is_past_steps
-
-    def rewind(self) -> None:
-        """Forget the steps that have not been replayed."""
-        self.is_rewound = True
-        self._remaining.clear()
-        self.places.clear()
+    def __contains__(self, host: str) -> bool:
+        if host not in self._matches:
+            names = names_within(self._inventory, self._pattern)
+            self._matches = {name: name in names for name in (host, *self._inventory.hosts)} | self._matches
+        return self._matches[host]
 
 
 class Replay(Journal):
-    """The journal of a resumed run. Its entries are those of the tasks that really run.
-
-    Hosts run again from the task at the address `start`, if there is one. `answers` are the known answers to
-    `vars_prompt`.
-    """
+    """The journal of a resumed run. Its entries are those of the tasks that really run."""
 
     def __init__(
         self,
@@ -128,16 +98,20 @@ class Replay(Journal):
         playbooks: Sequence[LoadedPlaybook],
         context: RunContext,
         checkpoint: Checkpoint,
-        *,
-        start: str | None,
-        answers: Mapping[tuple[str, str], Any],
+        choices: Choices,
     ) -> None:
         super().__init__(project, playbooks, context)
-        self.checkpoint = checkpoint
-        self.start: str | None = start
-        self.answers, self.orders = dict(answers), {play: [*hosts] for play, hosts in checkpoint.orders.items()}
-        self.private_answers = set(answers.keys() - checkpoint.answers.keys())
+        self.checkpoint, self.choices = checkpoint, choices
+        self.start: str | None = choices.start
+        self.answers = dict(choices.answers)
+        self.orders = {play: [*hosts] for play, hosts in checkpoint.orders.items()}
+        self.private_answers = set(self.answers.keys() - checkpoint.answers.keys())
         self.cursors = {host: Cursor(steps, checkpoint.stops.get(host)) for host, steps in checkpoint.steps.items()}
+        self._limit = None if choices.limit is None else _Selection(context.inventory, choices.limit)
+        self._done = () if choices.done is None else _Selection(context.inventory, choices.done)
+        self._left: set[str] = set()  # the held hosts that have come to their place
+        self._keys: dict[int, StepKey] = {}  # by task id
+        self._revised: set[tuple[str, int]] = set()  # by host and task id, the includes whose list has changed
         self._fingerprints = Fingerprints(context, project.loader.plays)
         self._pending_now: dict[str, dict[str, str]] = {}  # by host; see `_pending_of`
         self._pool = _AnsweringPool(context.pool)
@@ -159,6 +133,14 @@ class Replay(Journal):
         """Return the hosts that have not become live."""
         return {host for host, cursor in self.cursors.items() if not cursor.is_live}
 
+    def is_held(self, host: str) -> bool:
+        """Whether `--limit` leaves `host` out."""
+        return self._limit is not None and host not in self._limit
+
+    def held_hosts(self) -> set[str]:
+        """Return the unfinished hosts that `--limit` leaves out."""
+        return set(filter(self.is_held, self.checkpoint.stops))
+
     def kept_steps(self, host: str) -> list[tuple[Step, Task | None]]:
         """Return the checkpoint's steps that still hold for `host`, each with the task that it has answered."""
         cursor = self._cursor(host)
@@ -171,21 +153,24 @@ class Replay(Journal):
 
     def _cursor(self, host: str) -> Cursor:
         if host not in self.cursors:
-            self.cursors[host] = Cursor((), None, is_live=True)
+            is_held = self.is_held(host)
+            self.cursors[host] = Cursor((), Stop(description="") if is_held else None, is_live=not is_held)
         return self.cursors[host]
 
     def _is_live(self, host: str) -> bool:
         return self._cursor(host).is_live
 
-    def _address(self, task: Task) -> str:
-        return step_address(task, self.project.loader.plays)
+    def _key(self, task: Task) -> StepKey:
+        if task.id not in self._keys:
+            self._keys[task.id] = step_address(task, self.project.loader.plays), include_items(task)
+        return self._keys[task.id]
 
     def _meet_earlier(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
         """Meet the handlers of the hosts that begin the playbook only now. The others have theirs in the checkpoint."""
         unmet: dict[str, dict[str, str]] = {}
         for host, handlers in earlier.items():
             cursor = self._cursor(host)
-            if cursor.is_live or (cursor.stop and cursor.is_past_steps):
+            if cursor.is_live or (cursor.stop and cursor.is_past_steps and not self.is_held(host)):
                 known = cursor.stop.pending if cursor.stop else ()
                 unmet[host] = {key: notifier for key, notifier in handlers.items() if key not in known}
             self._earlier[host] = unmet.get(host, {})
@@ -201,72 +186,128 @@ class Replay(Journal):
         ranks = {host: rank for rank, host in enumerate(self.orders.get(play.address, ()))}
         return super().host_order(play, sorted(hosts, key=lambda host: ranks.get(host, len(ranks))))
 
+    def batch_made(self, batch: Batch) -> None:
+        """Take the held hosts out of the batch that have nothing left to replay."""
+        super().batch_made(batch)
+        for host in filter(self.is_held, batch.hosts):
+            if host in self._left or (self._cursor(host).stop and not self._cursor(host).steps):
+                self._leave(host)
+
+    def _leave(self, host: str) -> None:
+        """Take a held host out of the batch, without a failure."""
+        self._left.add(host)
+        if (batch := self.batch) is not None and host in batch.live:
+            batch.end_early((host,))
+            batch.size = max(1, batch.size - 1)  # the run stops if all the others fail
+            self.context.failed_hosts.ended.add(host)
+
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
     ) -> None:
         """Let the hosts go on that stopped at this meta task, or in the flush that it begins."""
-        address = self._address(task)
-        self._rewind_at(address, hosts)
+        key = self._key(task)
+        self._rewind_at(key, hosts)
         for host in hosts:
             cursor = self._cursor(host)
-            if cursor.places.pop(address, None):
+            if self.is_held(host):
+                continue
+            if cursor.places.pop(key, None):
                 self._go_live(host)
             elif cursor.stop and cursor.is_past_steps and not cursor.is_live:
                 # A handler that was left by a run before the stopped one has no replayed task to notify it.
-                addresses = {self._address(handler) for handler in handlers if isinstance(handler, Task)}
+                keys = {self._key(handler) for handler in handlers if isinstance(handler, Task)}
                 pending = self._pending_of(host)
-                if addresses.issuperset(cursor.places):
+                if keys.issuperset(cursor.places):
                     self.pending.carry_over(host, pending)
         super().meta_reached(iterator, task, hosts, handlers)
 
     def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
         """Choose the host that has run the task, or else the one that had begun it, or else one that may run it."""
-        address = self._address(task)
-        self._rewind_at(address, hosts)
+        key = self._key(task)
+        self._rewind_at(key, hosts)
 
         def claim(host: str) -> tuple[bool, ...]:
             cursor = self._cursor(host)
-            return cursor.has_step(address), address in cursor.places, cursor.may_run(address)
+            return cursor.has_step(key), not self.is_held(host), key in cursor.places, cursor.may_run(key)
 
-        return max(hosts, key=claim)
+        chosen = max(hosts, key=claim)
+        for host in hosts if self._cursor(chosen).has_step(key) else ():
+            if not self._cursor(host).has_step(key):
+                self._cursor(host).places.pop(key, None)  # another host has run it while this one was held
+        return chosen
+
+    def include_order(self, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Put the hosts first whose list has changed. For the others, which only replay, the order matters less."""
+        return sorted(hosts, key=lambda host: (host, task.id) not in self._revised) if self._revised else hosts
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Answer for the hosts that do not run `task`, and return the rounds of the others."""
-        address, live = self._address(task), list["Round"]()
+        key, live = self._key(task), list["Round"]()
         for work in rounds:
-            self._rewind_at(address, work.hosts)
-            hosts = [host for host in work.hosts if not self._answer(host, address, task)]
-            places = {host: place for host in hosts if (place := self._cursor(host).places.pop(address, None))}
+            self._rewind_at(key, work.hosts)
+            hosts = [host for host in work.hosts if not self._answer(host, key, task)]
+            places = {host: place for host in hosts if (place := self._cursor(host).places.pop(key, None))}
             live += self._run(iterator, task, replace(work, hosts=tuple(hosts)), places) if hosts else ()
+            if evaluating := tuple(host for host in work.hosts if (host, task.id) in self._pool.revisers):
+                live.append(replace(work, hosts=evaluating))
         return live
 
-    def _answer(self, host: str, address: str, task: Task) -> bool:
+    def _answer(self, host: str, key: StepKey, task: Task) -> bool:
         """Answer for `host`, unless it has to run `task`. Return whether it was answered for."""
         cursor = self._cursor(host)
         self._replayed.discard((host, task.id))
-        if cursor.has_step(address):
+        if cursor.has_step(key):
             self._replayed.add((host, task.id))
-            self._pool.answers.append(self._replay(host, address, task))
-        elif cursor.may_run(address):
+            self._replay(host, cursor.take(key, task), task)
+        elif self.is_held(host):
+            self._replayed.add((host, task.id))
+            self._pool.answers.append(skip(task, host))
+            if cursor.may_run(key):
+                self._leave(host)
+        elif cursor.may_run(key):
             self._go_live(host)
             return False
         else:
             self._pass_by(host, task)
         return True
 
-    def _replay(self, host: str, address: str, task: Task) -> TaskResult:
-        """Return the result of the next step, without the include items and handler names that are gone."""
+    def _replay(self, host: str, index: int, task: Task) -> None:
+        """Answer with the step at `index`, without the handler names that are gone.
+
+        If the host has stopped in the loop of this include, a worker evaluates the include again first.
+        """
         cursor, batch = self._cursor(host), self.batch
-        index = cursor.take(address, task)
-        if task.loop is not None and cursor.ends_in(address):
-            fingerprint = self._fingerprints.of(task, host, self.checkpoint.produced)
-            if removed := removed_items(cursor.steps[index].fingerprint, fingerprint):
-                cursor.drop_items(index, removed)
         result = _result_of(cursor.steps[index], host, task)
-        if batch is None or all(map(batch.handlers.has_handler, result.notify)):
-            return result
-        names = dict.fromkeys([*result.notify, *(self._notifications(host, task) if cursor.stop else ())])
-        return replace(result, notify=tuple(filter(batch.handlers.has_handler, names)))
+        if result.includes and has_loop(task) and not self.is_held(host) and cursor.is_inside(index):
+            self._pool.revisers[host, task.id] = partial(self._revise, task, index, result)
+            return
+        if batch is not None and not all(map(batch.handlers.has_handler, result.notify)):
+            names = dict.fromkeys([*result.notify, *(self._notifications(host, task) if cursor.stop else ())])
+            result = replace(result, notify=tuple(filter(batch.handlers.has_handler, names)))
+        self._pool.answers.append(result)
+
+    def _revise(self, task: Task, index: int, old: TaskResult, new: TaskResult, digests: Sequence[str]) -> TaskResult:
+        """Return the result with which a looped include goes on. `digests` are those of its list now."""
+        cursor = self._cursor(old.host)
+        loop = cursor.steps[index].loop
+        if loop is not None and [*loop.digests] == [*digests]:
+            return old
+        if new.failed:
+            self._judge(old.host, task, None)
+            return old
+        self._revised.add((old.host, task.id))
+        revision = cursor.revise(index, old, new, digests)
+        self._judge(old.host, task, revision)
+        return revision.result
+
+    def _judge(self, host: str, task: Task, revision: Revision | None) -> None:
+        """Raise AuthorError unless the host may go on in a looped include. None means that its list is unknown."""
+        if (revision is None or revision.is_unclear) and not self._is_confirmed(host, task):
+            message = f"the list of this loop has changed on {host}, and it is unclear which items are finished"
+            raise AuthorError.of("resume-loop", message, task.origin, help="resume with --yes to go on anyway")
+
+    def _is_confirmed(self, host: str, task: Task) -> bool:
+        return self.choices.is_confirmed or (host, self._key(task)[0]) in self.choices.confirmed_loops
 
     def _pass_by(self, host: str, task: Task) -> None:
         """Skip a task that is new to the part of the playbook that `host` had finished."""
@@ -277,21 +318,52 @@ class Replay(Journal):
 
     def _run(self, iterator: PlayIterator, task: Task, work: Round, places: Mapping[str, Step]) -> Sequence[Round]:
         """Return the rounds that really run `task`. `places` holds the hosts that had begun it."""
-        items = {host: place.items for host, place in places.items() if place.items}
-        rounds: list[Round] = [
-            ResumedRound(task.id, (host,), work.position, FinishedItems(items[host])) for host in items
-        ]
-        if others := tuple(host for host in work.hosts if host not in items):
-            rounds.append(replace(work, hosts=others))
         self._reporter.task_runs(task.id, work.hosts)
-        sent = super().rounds(iterator, task, rounds)
-        for host, finished in items.items():
-            self.entries[host][-1].items = list(finished)
-        return sent
+        super().rounds(iterator, task, [work])
+        rounds: dict[str, Round | None] = {}  # of the hosts that do not simply run the task
+        for host, place in places.items():
+            entry, is_done = self.entries[host][-1], bool(place.doubt) and host in self._done
+            entry.loop, entry.doubt = place.loop, "" if is_done else place.doubt
+            if place.loop is not None:
+                self._notify_for_items(iterator, host, task, place.loop)
+                progress = entry.loop = _with_done_item(place.loop, host, task) if is_done else place.loop
+                if progress.finished:
+                    gate = FinishedItems(progress, is_confirmed=self._is_confirmed(host, task))
+                    rounds[host] = ResumedRound(task.id, (host,), work.position, gate)
+            elif is_done:
+                rounds[host] = None
+                self._pool.answers.append(self._done_result(host, task))
+        others = tuple(host for host in work.hosts if host not in rounds)
+        return [*filter(None, rounds.values()), *([replace(work, hosts=others)] if others else ())]
 
-    def _rewind_at(self, address: str, hosts: Iterable[str]) -> None:
-        for host in hosts if address == self.start else ():
-            if not self._is_live(host):
+    def _done_result(self, host: str, task: Task) -> TaskResult:
+        changed, register = may_report_change(task), task.register if isinstance(task.register, str) else None
+        result, notify = {"changed": changed, "failed": False, "msg": _DONE}, tuple(self._notifications(host, task))
+        return TaskResult(host=host, task_id=task.id, result=result, changed=changed, register=register, notify=notify)
+
+    def _loop_of(self, host: str, task: Task) -> Loop | None:
+        """Return the loop of `task` as it is now, or None if it has none or it cannot be evaluated."""
+        with suppress(AuthorError):
+            templar = self.context.variables.templar(host, self.project.loader.plays[task.play_id], task)
+            return evaluate_loop(task, templar) if has_loop(task) else None
+        return None
+
+    def _notify_for_items(self, iterator: PlayIterator, host: str, task: Task, progress: LoopProgress) -> None:
+        """Notify the handlers of the items in doubt whose names depend on the item. The others are pending already."""
+        is_needed = progress.in_doubt and may_report_change(task) and any(map(is_template, task.notify))
+        if not is_needed or (loop := self._loop_of(host, task)) is None:
+            return
+        in_doubt = progress.carried_over(loop.digests()).in_doubt
+        templar = self.context.variables.templar(host, self.project.loader.plays[task.play_id], task)
+        for position, item_vars in enumerate(loop.variables()):
+            with suppress(AuthorError):  # the item reports that when it runs
+                if position in in_doubt and (names := notifications_of(templar.with_vars(item_vars), task)):
+                    self.notify_for(host, task, names)
+                    iterator.notify((host,), tuple(self._handlers_of(host, task, names)))
+
+    def _rewind_at(self, key: StepKey, hosts: Iterable[str]) -> None:
+        for host in hosts if key[0] == self.start else ():
+            if not (self._is_live(host) or self.is_held(host)):
                 self._cursor(host).rewind()
                 self._go_live(host)
 
@@ -327,7 +399,11 @@ class Replay(Journal):
             successors = {handler_key(handler): handler for handler in handlers if handler_key(handler) not in labels}
             pending |= dict.fromkeys(successors, pending.pop(key))
             label = self.files.labels[key]
-            cursor.places = {at: place for at, place in cursor.places.items() if place.label != label or place.items}
+            cursor.places = {
+                at: place
+                for at, place in cursor.places.items()
+                if place.label != label or (place.loop and place.loop.finished)
+            }
             self._replace_handler(host, key, [*successors.values()], notifiers[0].address if notifiers else "")
         return pending
 
@@ -347,13 +423,15 @@ class Replay(Journal):
         self._stats.mute(result.host, is_muted=is_replayed)
         if not is_replayed and self._is_live(result.host):
             super().result_received(iterator, task, result)
-        elif result.includes and self._is_in_last_include(iterator, task, result.host):
+        elif (
+            result.includes and not self.is_held(result.host) and self._is_in_last_include(iterator, task, result.host)
+        ):
             self.pending.follow_handler(iterator, task, result)
 
     def _is_in_last_include(self, iterator: PlayIterator, task: Task, host: str) -> bool:
         """Whether `task` is a handler in whose included tasks `host` has stopped."""
-        cursor, address = self._cursor(host), self._address(task)
-        return cursor.ends_in(address) and not cursor.has_step(address) and iterator.state(host).in_handlers
+        cursor, key = self._cursor(host), self._key(task)
+        return cursor.ends_in(key[0]) and not cursor.has_step(key) and iterator.state(host).in_handlers
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Store the handlers, unless the stopped run has done that."""
@@ -368,12 +446,25 @@ def _result_of(step: Step, host: str, task: Task) -> TaskResult:
     return TaskResult(host=host, task_id=task.id, result={}, changed=changed, skipped=skipped, notify=notify)
 
 
+def _with_done_item(progress: LoopProgress, host: str, task: Task) -> LoopProgress:
+    """Return `progress` with the item in doubt as finished."""
+    result = {"changed": may_report_change(task), "failed": False, "msg": _DONE}
+    done = {index: ItemResult(host=host, task_id=task.id, result=result, index=index) for index in progress.in_doubt}
+    return replace(progress, finished=progress.finished | done, in_doubt=set())
+
+
 class _AnsweringPool:
-    """An executor that gives its own `answers` before those of `pool`."""
+    """An executor that gives its own `answers` before those of `pool`.
+
+    `revisers` holds a function for each host and task id that `pool` only evaluates. It takes the result and the
+    digests of the loop, and returns the result to give.
+    """
 
     def __init__(self, pool: Executor) -> None:
         self._pool = pool
+        self._digests: dict[tuple[str, int], Sequence[str]] = {}
         self.answers: list[TaskResult] = []
+        self.revisers: dict[tuple[str, int], Reviser] = {}
         self._given: dict[int, TaskResult] = {}  # by id
 
     def __getattr__(self, name: str) -> Any:
@@ -389,6 +480,19 @@ class _AnsweringPool:
 
     def receive(self, timeout: float | None = None) -> Iterable[Any]:
         if not self.answers:
-            return self._pool.receive(timeout)
+            answers = self._pool.receive(timeout)
+            return [*self._revised(answers)] if self.revisers else answers
         self._given, self.answers = {id(answer): answer for answer in self.answers}, []
-        return self._given.values()
+        return [*self._given.values()]
+
+    def _revised(self, answers: Iterable[Any]) -> Iterator[Any]:
+        for answer in answers:
+            key = getattr(answer, "host", ""), getattr(answer, "task_id", 0)
+            if key not in self.revisers:
+                yield answer
+            elif isinstance(answer, LoopStart):
+                self._digests[key] = answer.digests
+            elif isinstance(answer, TaskResult):
+                result = self.revisers.pop(key)(answer, self._digests.pop(key, ()))
+                self._given[id(result)] = result
+                yield result

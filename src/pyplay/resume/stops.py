@@ -2,52 +2,64 @@
 
 from __future__ import annotations
 
+import shlex
 import sys
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.config.settings import SETTINGS
 from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.play_run import PlayRun
 from pyplay.engine.render import Renderer
 from pyplay.engine.selection import walk
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Block
 from pyplay.resume import checkpoint_files
 from pyplay.resume.checkpoint import Checkpoint, Step, Stop, save
-from pyplay.resume.fingerprints import Fingerprints, include_items, step_address
-from pyplay.resume.journal import some_of
+from pyplay.resume.configuration import configuration_of
+from pyplay.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
+from pyplay.resume.journal import may_report_change, names_set_by, some_of
 from pyplay.resume.replay import Replay
-from pyplay.source.prefixes import short_name
+from pyplay.resume.routes import delegates_of, routes_of
+from pyplay.source import inputs
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.playbook.model import Task
     from pyplay.resume.journal import Entry, Journal
     from pyplay.run.console import Console
 
 _MAX_LINES = 20
-_COMMANDS = ("command", "shell", "script", "raw", "expect")  # other modules look at the host before they act
-_UNKNOWN_OUTCOMES = ("may still be running", "outcome unknown; ", "Task failed: Timed out after")
-"""What the message of a failure says if the task's command may have gone on."""
 
 
-def conclude_stopped(journal: Journal, console: Console) -> None:
-    """Save the checkpoint and write the note. Under Ansible's program names, only keep the pending handlers."""
+def conclude_stopped(journal: Journal, console: Console, *, has_succeeded: bool) -> None:
+    """Save the checkpoint and write the note. Under Ansible's program names, only keep the pending handlers.
+
+    A run that `has_succeeded` keeps only the hosts that it has left for later.
+    """
+    for host, task in journal.abandon_running():
+        if console.history is not None:
+            console.history().unanswered(host, task.id, task.label)
     project, maker = journal.project, _Maker(journal)
     stops = maker.stops()
+    if has_succeeded:
+        held = journal.held_hosts()
+        stops = {host: stop for host, stop in stops.items() if host in held}
     journal.end_playbook(unfinished=stops)
     checkpoint_files.tidy()
     if project.caller.core_form or not stops or not (journal.entries or isinstance(journal, Replay)):
         return
     try:
-        save(project, maker.checkpoint(stops))
+        save(project, maker.checkpoint(stops), configuration_of(project.settings))
         # Only a terminal gets the id, so that equal runs write equal text to pipes.
-        advice = "To go on from there: pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
+        command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
+        advice = [f"To go on from there: {command}", *maker.old_values(command)]
     except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must keep its own outcome
-        advice = f"This run cannot be resumed, because its checkpoint was not saved: {error}"
+        advice = [f"This run cannot be resumed, because its checkpoint was not saved: {error}"]
     hosts_by_line: dict[str, list[str]] = {}
     for host, stop in stops.items():
         handlers = ", ".join(maker.handler_labels.get(key, key) for key in stop.pending)
@@ -58,15 +70,14 @@ def conclude_stopped(journal: Journal, console: Console) -> None:
         lines[_MAX_LINES:] = [f"  and {len(lines) - _MAX_LINES} more places"]
     with suppress(OSError):  # the terminal has been closed
         console.close()
-        console.remark("\n".join(["Unfinished hosts:", *lines, advice]))
+        console.remark("\n".join(["Unfinished hosts:", *lines, *advice]))
 
 
 def _produced_names(entries: Iterable[Entry]) -> set[str]:
     """Return the names of the variables that `entries` have set, on whichever host."""
     names: set[str] = set()
-    for result in (entry.outcome for entry in entries if isinstance(entry.outcome, TaskResult)):
-        names.update((result.register or "",), result.register_vars or ())
-        names.update(name for by_host in result.store.values() for values in by_host.values() for name in values)
+    for entry in entries:
+        names |= names_set_by(entry.outcome)
     return names
 
 
@@ -91,8 +102,18 @@ class _Maker:
         if self._resumed:  # a host that has run nothing this time is still where it was
             waiting = self._resumed.waiting_hosts()
             stops = {host: stop for host, stop in stops.items() if host not in waiting}
-            stops |= {host: stop for host, stop in self._resumed.checkpoint.stops.items() if host in waiting}
+            stops |= {
+                host: stop if self._resumed.is_held(host) else self._still_waiting(self._resumed, host, stop)
+                for host, stop in self._resumed.checkpoint.stops.items()
+                if host in waiting
+            }
         return dict(sorted(stops.items()))
+
+    @staticmethod
+    def _still_waiting(resumed: Replay, host: str, stop: Stop) -> Stop:
+        """Return `stop` without the places of include items that are gone, since their steps are gone too."""
+        cursor = resumed.cursors[host]
+        return replace(stop, run="", places=[place for place in stop.places if place.key not in cursor.dropped_places])
 
     def _unfinished(self) -> dict[str, str]:
         """Return the unfinished hosts, each with what it would have done next."""
@@ -121,7 +142,8 @@ class _Maker:
         return task
 
     def _stop(self, host: str, upcoming: str) -> Stop:
-        kept = list(self._journal.entries.get(host, ()))
+        entries = self._journal.entries.get(host, ())
+        kept = list(entries)
         has_recovered = False
         if not upcoming or self._is_failing(host):
             while kept and kept[-1].is_recovering:
@@ -136,7 +158,11 @@ class _Maker:
             kept = [entry for entry in kept if entry.task not in cleanup]
             places = [e for e in kept if e in places or (e.has_failed and staged.get(e.task) in units)]
         self._places[host], self._kept[host] = places, [entry for entry in kept if entry not in places]
-        uncertainties = list(self._uncertainties(host, places))
+        unanswered = [entry for entry in entries if entry.doubt and (entry in places or entry.outcome is None)]
+        uncertainties = [
+            f"the outcome of '{entry.task.label}' is unknown" for entry in unanswered if entry not in places
+        ]
+        self._complete_notifications(host, unanswered)
         description = upcoming or "failed"
         if places:
             result = places[0].outcome
@@ -178,25 +204,60 @@ class _Maker:
         batch = self._journal.batch
         return bool(batch and host in batch.live and any(frame.failed for frame in batch.iterator.state(host).frames))
 
-    def _uncertainties(self, host: str, places: Sequence[Entry]) -> Iterator[str]:
-        """Yield what is unknown about the tasks of `host`, and make their handlers pending if they may have changed."""
+    def _complete_notifications(self, host: str, unanswered: Sequence[Entry]) -> None:
+        """Notify for the `unanswered` tasks, and for a result that an interrupt may have kept from doing that."""
         journal = self._journal
-        stopped = {task.task_id: task for task in journal.stopped if task.host == host}
-        for task_id, stopped_task in stopped.items():
-            task, state = self._context.loader.tasks[task_id], stopped_task.state
-            if stopped_task.changed or "running" in state:
-                journal.notify_for(host, task)
-            if "running" in state:
-                yield f"the command of '{task.label}' {'is ' if state == 'still running' else ''}{state}"
-            elif state == "cancelled" and short_name(task.resolved_action) in _COMMANDS:
-                yield f"the command of '{task.label}' was cancelled, perhaps half-way"
-            elif stopped_task.changed and (state == "finished" or task.loop is None):
-                yield f"'{task.label}' made its change, but its result was lost"
-        for entry in places:
-            task, result = entry.task, entry.outcome
-            if (result is None and task.id not in stopped) or (isinstance(result, TaskResult) and _is_unknown(result)):
-                journal.notify_for(host, task)
-                yield f"the outcome of '{task.label}' is unknown, and its command may still be running"
+        for entry in unanswered:
+            if may_report_change(entry.task):
+                journal.notify_for(host, entry.task)
+        for entry in journal.entries.get(host, [])[-1:] if journal.was_interrupted else ():
+            result = entry.outcome or (False, False, ())
+            changed, _, notify = (
+                (result.changed and not result.failed, False, result.notify)
+                if isinstance(result, TaskResult)
+                else result
+            )
+            if changed and notify:
+                journal.notify_for(host, entry.task, notify)
+
+    def old_values(self, command: str) -> list[str]:
+        """Return advice for each check, such as an `assert`, that has failed on what the earlier run had registered."""
+        lines: dict[str, None] = {}
+        for host, places in self._places.items() if self._resumed else ():
+            for entry in places:
+                if entry.has_failed and not traits_of(entry.task.resolved_action).contacts_host:
+                    lines |= dict.fromkeys(self._old_value(host, entry.task, command))
+        return [*lines][:_MAX_LINES]
+
+    def _old_value(self, host: str, check: Task, command: str) -> Iterator[str]:
+        """Yield advice that names the first replayed task from whose registered value `check` derives."""
+        steps = self._resumed.kept_steps(host) if self._resumed else []
+        done = [
+            *((task, step.outcome, True) for step, task in steps),
+            *((e.task, e.outcome, False) for e in self._kept[host]),
+        ]
+        produced = {name for _, outcome, _ in done for name in names_set_by(outcome)}
+        wanted, source = self._fingerprints.variables_of(check, host, produced), None
+        for task, outcome, is_old in reversed(done):
+            if task is None or not (names := wanted & names_set_by(outcome)):
+                continue
+            wanted -= names
+            if not traits_of(task.resolved_action).contacts_host:
+                wanted |= self._fingerprints.variables_of(task, host, produced)
+            elif is_old and not task.implicit:
+                source = min(names), task
+        if source is not None:
+            name, task = source
+            namesakes = {
+                step_address(other, self._plays)
+                for other in self._context.loader.tasks.values()
+                if other.name == task.name
+            }
+            start = task.name if task.name and len(namesakes) == 1 else step_address(task, self._plays)
+            yield (
+                f"'{check.label}' sees the old value of {name}, from before the run stopped. "
+                f"To get a new one: {command} --from {shlex.quote(str(start))}"
+            )
 
     def checkpoint(self, stops: dict[str, Stop]) -> Checkpoint:
         """Return the checkpoint with these `stops`."""
@@ -206,6 +267,9 @@ class _Maker:
         produced = _produced_names(entry for entries in journal.entries.values() for entry in entries)
         produced.update(resumed.checkpoint.produced if resumed else ())
         for host in dict.fromkeys([*known, *(resumed.checkpoint.steps if resumed else ())]):
+            if resumed and resumed.is_held(host):
+                steps |= {host: resumed.checkpoint.steps[host]} if host in resumed.checkpoint.steps else {}
+                continue
             earlier, kept = resumed.kept_steps(host) if resumed else [], self._kept.get(host, [])
             fingerprint = partial(self._fingerprints.of, host=host, produced=produced, ended=journal.began)
             refreshed = [replace(step, fingerprint=fingerprint(task)) if task else step for step, task in earlier]
@@ -214,7 +278,9 @@ class _Maker:
                 stops[host] = replace(stops[host], places=[self._place(entry, host, produced) for entry in places])
         options = journal.project.options
         private_answers = (journal.answers.get(key) for key in journal.private_answers)
-        passwords = (options.connection_password, options.become_password, *private_answers)
+        secret_settings = (getattr(journal.project.settings, row.name) for row in SETTINGS if row.secret)
+        passwords = (options.connection_password, options.become_password, *private_answers, *secret_settings)
+        routes, environment = self._surroundings(steps)
         return Checkpoint(
             steps=steps,
             stops=stops,
@@ -224,6 +290,22 @@ class _Maker:
             answers={key: value for key, value in journal.answers.items() if key not in journal.private_answers},
             orders=journal.orders,
             secrets=[text for text in journal.project.secrets if text not in passwords],
+            routes=routes,
+            environment=environment,
+        )
+
+    def _surroundings(self, hosts: Iterable[str]) -> tuple[dict[str, Mapping[str, str]], dict[str, str]]:
+        """Return the routes and the environment. For held hosts, the user has yet to confirm what has changed."""
+        journal, resumed = self._journal, self._resumed
+        hosts, variables = {*hosts, *delegates_of(journal)}, set(inputs.variables_read)
+        if resumed is None:
+            return dict(routes_of(journal, hosts)), environment_digests(variables)
+        old = resumed.checkpoint
+        held = {host: route for host, route in old.routes.items() if resumed.is_held(host)}
+        environment = environment_digests(variables.union(old.environment))
+        return (
+            {**routes_of(journal, hosts.union(old.routes).difference(held)), **held},
+            {**environment, **old.environment} if resumed.held_hosts() else environment,
         )
 
     def _step(self, entry: Entry, host: str, produced: set[str]) -> Step:
@@ -234,13 +316,14 @@ class _Maker:
             include_items=include_items(task),
             fingerprint=self._fingerprints.of(task, host, produced, entry.ended),
             outcome=replace(outcome, attachments=None, debugger=None) if isinstance(outcome, TaskResult) else outcome,
+            loop=entry.loop,
         )
 
     def _place(self, entry: Entry, host: str, produced: set[str]) -> Step:
         namesakes = self._fingerprints.namesakes(entry.task)
         fingerprint = self._fingerprints.of(entry.task, host, produced, entry.ended, with_loop=False)
         step = self._step(entry, host, produced)
-        return replace(step, outcome=None, fingerprint=fingerprint, items=entry.items or (), namesakes=namesakes)
+        return replace(step, outcome=None, fingerprint=fingerprint, namesakes=namesakes, doubt=entry.doubt)
 
 
 def _cleanup_tasks(block: Block) -> Iterator[Task]:
@@ -252,9 +335,3 @@ def _cleanup_tasks(block: Block) -> Iterator[Task]:
 
 def _is_unreachable(outcome: object) -> bool:
     return isinstance(outcome, TaskResult) and outcome.unreachable
-
-
-def _is_unknown(result: TaskResult) -> bool:
-    """Whether the task or one of its items failed without an answer from its command."""
-    parts = [result.result, *(result.result.get("results", ()) if result.looped else ())]
-    return any(words in str(part.get("msg")) for part in parts for words in _UNKNOWN_OUTCOMES)

@@ -38,12 +38,13 @@ def concluding(journal: Journal, console: Console) -> Generator[None]:
         yield
         has_ended = True
     finally:
+        has_succeeded = has_ended and not journal.was_interrupted and not journal.context.failed_hosts.exit_code
         if journal.is_dry:
             pass
-        elif has_ended and not journal.was_interrupted and not journal.context.failed_hosts.exit_code:
+        elif has_succeeded and not journal.held_hosts():
             journal.end_playbook()
-            checkpoint_files.tidy(succeeded=journal.project.request)
+            checkpoint_files.tidy(succeeded=journal.project)
         else:
             from pyplay.resume.stops import conclude_stopped  # noqa: PLC0415  # most runs succeed
 
-            conclude_stopped(journal, console)
+            conclude_stopped(journal, console, has_succeeded=has_succeeded)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from time import time
 from typing import TYPE_CHECKING, Self
 
@@ -72,7 +73,11 @@ class Remembering:
         if isinstance(error, KeyboardInterrupt):
             self.ended(INTERRUPTED)
         elif error is not None:
-            self._ending = "error", None, ""
+            from pyplay.contract.events import is_output_closed  # noqa: PLC0415  # not before the zygote is forked
+
+            self._ending = (
+                ("interrupted", None, "Its output was closed.") if is_output_closed(error) else ("error", None, "")
+            )
         if self._run is not None:
             self._run.end(*self._ending, error)
 
@@ -149,8 +154,8 @@ class _WatchedRun:
         settings, message = self._project.settings, ""
         if isinstance(error, AuthorError):
             message = "\n".join(diagnostic.message for diagnostic in error.diagnostics)
-        elif isinstance(error, PyplayError):
-            message = str(error)
+        elif error is not None and outcome == "error":
+            message = str(error) if isinstance(error, PyplayError) else f"{type(error).__name__}: {error}"
         failure = self.recorder.end(outcome, code, summary=summary, error=self._project.secrets.mask(message))
         if failure is not None:
             self._remark(f"The run is not in the history: cannot write in {self._state}: {failure.strerror}")
@@ -164,4 +169,5 @@ class _WatchedRun:
 
     def _remark(self, text: str) -> None:
         if self._project.options.verbosity:
-            self._console.remark(text)
+            with suppress(OSError):  # the terminal has been closed
+                self._console.remark(text)

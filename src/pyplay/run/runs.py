@@ -179,14 +179,24 @@ def _run_plays(
         observer=observer or Observer(),
         playbook_ended=RetryFiles(project.settings, console.write_note, project.warn).write,
     )
+    if project.caller.on_start is not None and not project.options.planning:
+        project.caller.on_start(project.run_id)
+
+    def close_history() -> None:
+        if console.history is not None:
+            console.history().end("interrupted", None)
+
     with (
-        unwinding_on_signals(),
+        unwinding_on_signals(close_history) as defer_signals,
         RenderWatch(project.settings.template_timeout).watching(),
         callbacks or nullcontext(),
         observing(context.observer) as combined_observer,
         tracking(replace(context, observer=combined_observer)) as tracked,
     ):
-        return PlaybookRun(tracked).run(playbooks)
+        try:
+            return PlaybookRun(tracked).run(playbooks)
+        finally:
+            defer_signals()  # they must not cost the checkpoint
 
 
 def _target_filter(project: Project) -> Callable[[Task], bool] | None:

@@ -5,15 +5,19 @@ from __future__ import annotations
 import os
 import signal
 import sys
+import time
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
     from types import FrameType
 
 TERMINATING_SIGNALS = (signal.SIGTERM, signal.SIGHUP)
 """The signals sent by a supervisor or a closing terminal. Python handles Ctrl-C itself."""
+
+_ONE_REQUEST_SECONDS = 0.5
+"""Signals that follow each other within this time are one request. timeout(1) signals the process, then its group."""
 
 
 class Terminated(KeyboardInterrupt):
@@ -25,30 +29,43 @@ class Terminated(KeyboardInterrupt):
 
 
 @contextmanager
-def unwinding_on_signals() -> Generator[None]:
+def unwinding_on_signals(before_exit: Callable[[], None]) -> Generator[Callable[[], None]]:
     """Within the block, a terminating signal raises `Terminated`. After the block, the process dies by that signal.
 
-    This lets the run report its results and clean up first. A second signal ends the process at once. A signal that was
-    being ignored, as under `nohup`, stays ignored.
+    This lets the run report its results and clean up first; `before_exit` is called last. A later SIGTERM ends the
+    process at once. A signal that was being ignored, as under `nohup`, stays ignored.
+
+    Yields a function to call when there is nothing left to stop. A first signal then waits for the end of the block.
     """
-    caught: list[int] = []
+    caught: list[tuple[int, float]] = []
+    is_stoppable = True
     handled = [number for number in TERMINATING_SIGNALS if signal.getsignal(number) == signal.SIG_DFL]
 
     def handle_signal(number: int, frame: FrameType | None) -> None:
         del frame
-        caught.append(number)
-        for handled_signal in handled:
-            signal.signal(handled_signal, signal.SIG_DFL)
-        raise Terminated(number)
+        if not caught:
+            caught.append((number, time.monotonic()))
+            if is_stoppable:
+                raise Terminated(number)
+        elif number == signal.SIGTERM and time.monotonic() - caught[0][1] > _ONE_REQUEST_SECONDS:
+            signal.signal(number, signal.SIG_DFL)
+            os.kill(os.getpid(), number)
+
+    def defer() -> None:
+        nonlocal is_stoppable
+        is_stoppable = False
 
     for number in handled:
         signal.signal(number, handle_signal)
     try:
-        yield
+        yield defer
     finally:
+        defer()
+        if caught:
+            before_exit()
+            with suppress(OSError):
+                sys.stdout.flush()
         for number in handled:
             signal.signal(number, signal.SIG_DFL)
         if caught:
-            with suppress(OSError):
-                sys.stdout.flush()
-            os.kill(os.getpid(), caught[0])
+            os.kill(os.getpid(), caught[0][0])

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Prompter, Remote
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
-    from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, TaskResult
+    from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
     from pyplay.diagnostics.errors import HostUnreachable
     from pyplay.playbook.model import Play, Task
     from pyplay.shipping.call_status import CallStatus
@@ -98,7 +98,7 @@ class TaskContext:
     plays: Mapping[int, Play]
     evaluator: Evaluator
     remote: RemoteFactory
-    emit: Callable[[ItemResult | JobReport | TaskResult | Activity | OutputLines], None]
+    emit: Callable[[ItemResult | JobReport | TaskResult | Activity | OutputLines | LoopStart], None]
     prompter: Prompter
     sleep: Callable[[float], Awaitable[Any]]
     tasks: Mapping[int, Task] = field(default_factory=dict[int, "Task"])  # all that are loaded so far, by id
@@ -108,6 +108,10 @@ class TaskContext:
     predictions: Predictions = field(default_factory=Predictions)
     value_check_cache: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
     quotas: dict[str, Quota] = field(default_factory=dict[str, Quota])  # by host; see `quota_of`
+    # by host and task id, for each running task, what returns `StoppedTask.begun`
+    items_begun: dict[tuple[str, int], Callable[[], int]] = field(
+        default_factory=dict[tuple[str, int], "Callable[[], int]"]
+    )
 
     def quota_of(self, host: str) -> Quota:
         """Return what the tasks of `host` may still take of the controller's memory."""

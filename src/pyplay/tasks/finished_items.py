@@ -5,52 +5,50 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.messages import Round
-from pyplay.playbook.action_table import traits_of
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.item_run import ItemOutcome
 from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.task_run import TaskGate
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping
 
+    from pyplay.contract.loop_progress import LoopProgress
     from pyplay.contract.messages import ItemResult
     from pyplay.tasks.loops import Loop
     from pyplay.tasks.task_run import Outcomes, TaskRun
 
 
 class FinishedItems(TaskGate):
-    """A gate that answers with the results of the `finished` items instead of running them.
+    """A gate that answers with the results of the finished items of `progress` instead of running them.
 
-    Items are recognized by their values, so the user may correct or remove the one that failed.
+    If it is unclear which items those are, the host stops, unless the user has accepted that (`is_confirmed`).
     """
 
-    def __init__(self, finished: Sequence[ItemResult]) -> None:
-        self._finished = finished
+    def __init__(self, progress: LoopProgress, *, is_confirmed: bool) -> None:
+        self._progress, self._is_confirmed = progress, is_confirmed
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
-        """Run the other items of `loop`. A task that only computes values, such as `set_fact`, runs all of them."""
-        if traits_of(run.task.resolved_action).contacts_host:
-            return self._items(run, loop)
-        return super().items(run, loop)
-
-    async def _items(self, run: TaskRun, loop: Loop) -> Outcomes:
-        finished, has_run = list(self._finished), False
-        for item_vars in loop.variables():
-            index = next((n for n, item in enumerate(finished) if _is_of(item, item_vars, loop.loop_var)), None)
-            if index is not None:
-                yield item_vars, await _outcome_of(finished.pop(index), run, item_vars)
-                continue
-            if has_run:
-                await run.pause()
-            has_run = True
-            yield item_vars, await run.run_item(item_vars)
+        """Run the other items of `loop`. Raises AuthorError."""
+        digests = loop.digests()
+        if not self._is_confirmed and self._progress.match(digests, uses_positions=loop.shows_positions).is_unclear:
+            run.outcomes.append(ItemOutcome({}, halts=True))  # nothing has failed that a `rescue` could mend
+            message = "the list of this loop has changed, and it is unclear which items are finished; none was run"
+            raise AuthorError.of("resume-loop", message, run.task.origin, help="resume with --yes to go on anyway")
+        return _items(run, loop, self._progress.carried_over(digests).finished)
 
 
-def _is_of(item: ItemResult, item_vars: dict[str, Any], loop_var: str) -> bool:
-    """Whether `item` is the result for these loop variables. A result key may hide the value; it is then the label."""
-    value = item_vars[loop_var]
-    return item.result.get(loop_var) == value or (item.label is not None and item.label == value)
+async def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult]) -> Outcomes:
+    has_run = False
+    for position, item_vars in enumerate(loop.variables()):
+        if position in finished:
+            yield item_vars, await _outcome_of(finished[position], run, item_vars)
+            continue
+        if has_run:
+            await run.pause()
+        has_run = True
+        yield item_vars, await run.run_item(item_vars)
 
 
 async def _outcome_of(item: ItemResult, run: TaskRun, item_vars: dict[str, Any]) -> ItemOutcome:
@@ -64,7 +62,13 @@ async def _outcome_of(item: ItemResult, run: TaskRun, item_vars: dict[str, Any])
     if isinstance(task.register, str):
         state.overlay[task.register] = item.result
     return ItemOutcome(
-        result, private=item.private, delegate=item.delegate, notify=notify, action=item.action, was_reported=True
+        result,
+        private=item.private,
+        delegate=item.delegate,
+        notify=notify,
+        action=item.action,
+        ignore_errors=item.ignored,
+        was_reported=True,
     )
 
 

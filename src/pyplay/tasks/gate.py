@@ -1,7 +1,7 @@
-"""`Gate`, the hook through which a task reads variables and sends module calls.
+"""`Gate`, the hook through which a task sends module calls.
 
-The base class changes nothing. Look-ahead (see `tasks.lookahead`) subclasses it to send calls early, and to stop a
-task that reads a value too early. The code that runs tasks therefore needs no knowledge of look-ahead.
+The base class changes nothing. Look-ahead (see `tasks.lookahead`) subclasses it to send calls early. The code that runs
+tasks therefore needs no knowledge of look-ahead.
 """
 
 from __future__ import annotations
@@ -16,15 +16,10 @@ if TYPE_CHECKING:
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall
     from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.templating.templar import Templar
 
 
 class Gate:
-    """A hook that can observe, delay or stop a task's variable reads and module calls."""
-
-    def view(self, templar: Templar) -> Templar:
-        """Return the templar through which the task reads variables."""
-        return templar
+    """A hook that can observe, delay or stop a task's module calls."""
 
     def before_call(self, module: BuiltModule, destination: Destination, args: Mapping[str, Any]) -> None:
         """Inspect a call before any connection is made for it."""

@@ -6,6 +6,7 @@ import operator
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.contract.loop_progress import digest
 from pyplay.contract.values import number, resolve_keyword, truth
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
@@ -46,6 +47,15 @@ class Loop:
     extended: bool = False
     allitems: bool = True
     warnings: list[str] = field(default_factory=list[str])
+
+    @property
+    def shows_positions(self) -> bool:
+        """Whether an item can see where in the list it is."""
+        return bool(self.index_var) or self.extended
+
+    def digests(self) -> tuple[str, ...]:
+        """Return the digest of each item."""
+        return tuple(map(digest, self.items))
 
     def variables(self) -> Iterator[dict[str, Any]]:
         """Yield for each item the variables it sees: the item, its index, `ansible_loop`."""

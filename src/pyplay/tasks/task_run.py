@@ -13,15 +13,17 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeAlias, final
 
 from pyplay.actions.base import REQUEST_KEY
 from pyplay.contract import outcome
-from pyplay.contract.messages import Activity, ItemResult, Round, TaskResult
+from pyplay.contract.messages import Activity, ItemResult, LoopStart, Round, TaskResult
 from pyplay.contract.values import add_notices, author_failure, explain, number
 from pyplay.diagnostics.errors import AuthorError, RunnerError
+from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.call_status import CallState
 from pyplay.shipping.quota import ITEM_COST
 from pyplay.shipping.sanitizer import NOTICE_KEYS, normalize_notices
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.gate import Gate
-from pyplay.tasks.item_run import ItemOutcome, ItemRun, LoopState, merge_outcomes, unexpected_failure
+from pyplay.tasks.item_run import INCLUDES, ItemOutcome, ItemRun, LoopState, merge_outcomes, unexpected_failure
 from pyplay.tasks.keywords import delegate_of, first_false, flag, lenient_flag
 from pyplay.tasks.loops import Loop, evaluate_loop, has_loop
 from pyplay.tasks.parts import KNOWN, Conditions
@@ -34,6 +36,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
 
     from pyplay.playbook.model import Task
+    from pyplay.shipping.call_status import CallStatus
     from pyplay.tasks.context import TaskContext
     from pyplay.templating.templar import Templar
 
@@ -124,7 +127,9 @@ class TaskRun:
         if self.templates or reads_own_result(task):
             self.loop_state.overlay[TASK] = {}
         self.outcomes: list[ItemOutcome] = []
-        self._began = time()
+        self._began, self._reported = time(), 0
+        # by the id of its variables, what each item has sent that has begun and is not reported yet
+        self._sent: dict[int, list[CallStatus]] = {}
         self._register: str | None = None
         self._delegate: str | None = None  # the delegate to report if the loop cannot be evaluated
         self._private: bool | None = None  # the value of no_log, once `skipped` has found that `when` is true
@@ -180,6 +185,7 @@ class TaskRun:
         """Run the task with the `hooks` of a mode, and without the fast path of `skipped`."""
         self._hooks = hooks
         TASK_STATE.set({})
+        self.context.items_begun[self.host, self.task.id] = self._count_begun
         try:
             self._register = self._rendered_name(self.task.register)
             result = await self._run()
@@ -187,9 +193,17 @@ class TaskRun:
             result = author_failure(error)
         except Exception as error:  # noqa: BLE001  # a host's data may cause it, and must not end the worker's other hosts
             result = unexpected_failure(error)
+        finally:
+            del self.context.items_begun[self.host, self.task.id]
         finished = await self.finish(result)
         self._hooks = _NO_HOOKS  # they refer to this object, and the cycle would wait for the garbage collector
         return finished
+
+    def _count_begun(self) -> int:
+        """Return how many items there are up to the last one that may have had an effect."""
+        is_one_call = traits_of(self.task.resolved_action).ahead  # other actions may also work on the controller
+        begun = [number for number, sent in enumerate(self._sent.values(), 1) if not is_one_call or _has_left(sent)]
+        return self._reported + max(begun, default=0)
 
     async def _run(self) -> dict[str, Any]:
         loop = await self._hooks.evaluate_loop(self._loop)
@@ -238,6 +252,10 @@ class TaskRun:
             self.loop_state.overlay[TASK] = task_variable(None, results)
         earlier = dict(self.loop_state.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
+            if self._hooks.is_live and (
+                traits_of(self.task.resolved_action).contacts_host or self.task.kind in INCLUDES
+            ):
+                self.context.emit(LoopStart(self.host, self.task.id, loop.digests()))
             async for item_vars, item_outcome in outcomes:
                 ended = replace(
                     item_outcome, result=_with_item(item_outcome.result, item_vars, loop, self._is_result_key)
@@ -253,8 +271,10 @@ class TaskRun:
                 self._hooks.item_ended()
                 if self.context.options.reports_activity:
                     self.context.emit(Activity(self.host, self.task.id, "items", len(results), len(loop.items)))
+                has_left = _has_left(self._sent.pop(id(item_vars), []))
                 if ended.include is None and self._hooks.is_live and not ended.was_reported:
-                    self._emit(ended, label)
+                    self._emit(ended, label, in_doubt=ended.was_cut_off and has_left)
+                self._reported += 1
                 if stop:
                     break
         return outcome.combine_items(results)
@@ -304,9 +324,10 @@ class TaskRun:
             gate=gate,
             private=self._private,
         )
+        self._sent[id(item_vars)] = item.sent
         return self._hooks.run_item(item)
 
-    def _emit(self, ended: ItemOutcome, label: Any, *, retry: bool = False) -> None:
+    def _emit(self, ended: ItemOutcome, label: Any, *, retry: bool = False, in_doubt: bool = False) -> None:
         self.context.emit(
             ItemResult(
                 host=self.host,
@@ -320,6 +341,8 @@ class TaskRun:
                 ignored=bool(ended.result["failed"]) and not retry and ended.ignore_errors,
                 diff=ended.diff,
                 action=ended.action,
+                index=self._reported,
+                in_doubt=in_doubt,
             )
         )
 
@@ -406,6 +429,7 @@ class TaskRun:
             ended=time(),
             touched=self._touched(changed, private=private) if changed else (),
             check_mode=bool(changed) and all(ended.check_mode for ended in changed),
+            in_doubt=merged.was_cut_off and any(map(_has_left, self._sent.values())),
         )
         if self.templates:
             finished = await self._with_projections(finished, result)
@@ -523,6 +547,11 @@ class RunMode:
 
 
 PLAIN_MODE = RunMode()
+
+
+def _has_left(sent: list[CallStatus]) -> bool:
+    """Whether one of these calls has left for the host, and is not known to have been refused there."""
+    return any(status.state is not CallState.NOT_STARTED for status in sent)
 
 
 def _can_skip_quickly(task: Task) -> bool:

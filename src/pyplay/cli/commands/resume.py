@@ -2,32 +2,97 @@
 
 from __future__ import annotations
 
-from typing import Any
+import json
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import RESUMABLE
 
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
 _OPTIONS = (
     o.option("--from", "start", metavar="TASK", help="Run again from this task, on the hosts that had reached it."),
+    o.option("-l", "--limit", metavar="PATTERN", help="Resume only these hosts, and keep the others for later."),
+    o.option("--done", metavar="PATTERN", help="On these hosts, the task whose outcome is in doubt did finish."),
+    o.option("-C", "--check", is_flag=True, help="Show where each host would go on, and change nothing."),
     o.option("-y", "--yes", is_flag=True, help="Go on without asking, whatever has changed or is unknown."),
+    o.option("--list", "as_list", is_flag=True, help="List the runs that can be resumed, and exit."),
+    o.option("--json", "as_json", is_flag=True, help="Show the list as JSON."),
+    o.option("--discard", is_flag=True, help="Delete the run's checkpoint instead of resuming it."),
     o.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Variables to add to those of the stopped run."),
     o.option("-D", "--diff", is_flag=True, help="Show how files change."),
     o.option("-f", "--forks", type=o.PositiveInt(), metavar="N", help="Maximum number of hosts at a time."),
 )
+_OWN = ("run", "start", "limit", "done", "check", "yes")
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
 @o.shared(_OPTIONS, RESUMABLE, o.CONNECTION, o.BECOME, o.VAULT, o.LIVE, o.COMMON)
 @click.argument("run", required=False)
-def command(run: str | None, start: str | None, *, yes: bool, **params: Any) -> int:
+def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> int:
     """Continue a stopped run, each host at the task that failed or was next.
 
-    RUN is the id of the run; the default is the last run that stopped in this directory. The run keeps its options,
-    except those that are given here.
+    RUN is the id of the run; the default is the last run in this directory that did not finish. The run keeps its
+    options and settings, except the options that are given here.
     """
+    given = {name for name, value in params.items() if value or (value == "" and name in _OWN)}
+    if as_json and not as_list:
+        raise click.UsageError("--json needs --list")
+    if as_list:
+        if given or discard:
+            raise click.UsageError("--list takes no run, and no other option than --json")
+        return _list(as_json=as_json)
+    if discard:
+        if given - {"run", "check", "yes"}:
+            raise click.UsageError("--discard takes only a run and --check")
+        return _discard(params["run"], is_check=params["check"])
     from pyplay.planning.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
 
-    overrides = {name: value for name, value in params.items() if value}
-    return resume(ResumeRequest(run=run, start=start, is_confirmed=yes, overrides=overrides), o.caller(params))
+    request = ResumeRequest(
+        **{name: params[name] for name in ("run", "start", "limit", "done")},
+        is_check=params["check"],
+        is_confirmed=params["yes"],
+        overrides={name: params[name] for name in given.difference(_OWN)},
+    )
+    return resume(request, o.caller(params))
+
+
+def _list(*, as_json: bool) -> int:
+    from pyplay.resume.stopped_runs import describe_all  # noqa: PLC0415  # --help needs none of it
+
+    runs = describe_all()
+    if as_json:
+        click.echo(json.dumps(runs, indent=2))
+    elif runs:
+        click.echo("\n".join(map(_text_of, runs)))
+    else:
+        click.echo("No run can be resumed.", err=True)
+    return 0
+
+
+def _discard(run: str | None, *, is_check: bool) -> int:
+    from pyplay.resume.checkpoint import discard  # noqa: PLC0415  # --help needs none of it
+    from pyplay.resume.stopped_runs import describe, find  # noqa: PLC0415
+
+    path = find(run)
+    text = _text_of(describe(path))
+    if not is_check:
+        discard(path)
+    click.echo(f"{'Would discard' if is_check else 'Discarded'} {text}")
+    return 0
+
+
+def _text_of(run: Mapping[str, Any]) -> str:
+    """Return the lines for a run as `describe` has it."""
+    from pyplay.report.shown import printable  # noqa: PLC0415  # --help needs none of it
+    from pyplay.resume.journal import some_of  # noqa: PLC0415
+
+    places: dict[str, list[str]] = {}
+    for host, place in run["hosts"].items():
+        places.setdefault(place, []).append(host)
+    subject = run["error"] or f"{', '.join(run['playbooks'])} in {run['directory']}"
+    lines = [f"{run['id']}  {subject}", *(f"  {some_of(hosts)}: {place}" for place, hosts in places.items())]
+    return printable("\n".join(lines))

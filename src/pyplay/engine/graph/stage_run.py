@@ -12,7 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.contract.executor import Notice, Progress, WorkerLost
-from pyplay.contract.messages import Activity, ItemResult, JobReport, OutputLines, Round, TaskResult
+from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.graph.locks import Locks
 from pyplay.engine.graph.output import OrderedOutput
@@ -166,6 +166,8 @@ class StageRun:
                 context.reporter.warn(event.diagnostic)
             elif isinstance(event, (Activity, OutputLines)):
                 context.reporter.task_advanced(event)
+            elif isinstance(event, LoopStart):
+                context.observer.loop_began(event)
             elif isinstance(event, WorkerLost):
                 for host, task_id in filter(self._running.__contains__, event.hosts):
                     self._process_answer(worker_failure(self._tasks[self._running[host, task_id].node], host, event))

@@ -139,11 +139,8 @@ class BaseStrategy:
         """Load the includes that hosts requested in `task`, in batch order."""
         requests = self.results.take_includes()
         if requests:
-            calls = (
-                {host: requests[host] for host in self.batch.hosts if host in requests}
-                if len(requests) > 1
-                else requests
-            )
+            hosts = self.context.observer.include_order(task, self.batch.hosts) if len(requests) > 1 else requests
+            calls = {host: requests[host] for host in hosts if host in requests}
             self.includes.expand(task, calls, keep=keep)
 
 

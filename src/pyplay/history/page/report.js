@@ -2,8 +2,8 @@
 // Text from hosts and users enters the page only as text nodes and as `title` properties.
 
 const { run, tasks, hosts, statuses, extras } = JSON.parse(document.getElementById("data").textContent);
-const BY_IMPORTANCE = ["failed", "unreachable", "interrupted", "ignored", "changed", "ok", "skipped"];
-const FAILURES = BY_IMPORTANCE.slice(0, 4);
+const BY_IMPORTANCE = ["failed", "unreachable", "interrupted", "rescued", "ignored", "changed", "ok", "skipped"];
+const FAILURES = BY_IMPORTANCE.slice(0, 5);
 const NAMED_HOSTS = 8;
 const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 const results = tasks.flatMap((task) =>
