@@ -123,3 +123,16 @@ def test_every_option_has_an_effect_and_is_in_the_manual():
     }
     assert names - set(REQUEST_FIELDS) == {"on_event", "cancel", "cwd", "env", "out", "strict", "allow_newer"}
     assert not [name for name in names if f"`{name}`" not in MANUAL]
+
+
+def test_a_stopped_run_is_resumed_by_its_id(tmp_path):
+    events = []
+    stopped = api.run("site.yml", inventory="hosts", extra_vars={"port": 0})
+    with pytest.raises(api.Error, match="'Write' has run, but has changed since") as refusal:
+        api.resume(stopped.run_id, extra_vars={"port": 1})
+    assert refusal.value.run_id is None
+    resumed = api.resume(stopped.run_id, extra_vars={"port": 1}, start="Write", on_event=events.append)
+    assert (resumed.ok, (tmp_path / "port").read_text(), resumed.run_id > stopped.run_id) == (True, "1", True)
+    assert [event.task for event in events if event.kind == "result"] == ["Write", "Hidden", "Stop"]
+    with pytest.raises(ValueError, match="run_id is empty"):
+        api.resume("")

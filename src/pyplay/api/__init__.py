@@ -1,10 +1,10 @@
-"""Run, plan and apply playbooks from a Python program.
+"""Run, resume, plan and apply playbooks from a Python program.
 
 Each call works in a process of its own and returns when that has ended. It prints nothing, asks nothing, and leaves
 the caller's signal handlers, threads, event loop and working directory alone. Calls may overlap.
 """
 
-from pyplay.api.calls import apply, plan, run
+from pyplay.api.calls import apply, plan, resume, run
 from pyplay.api.values import Error, Event, HostStats, Outcome, PlanOutcome
 
-__all__ = ["Error", "Event", "HostStats", "Outcome", "PlanOutcome", "apply", "plan", "run"]
+__all__ = ["Error", "Event", "HostStats", "Outcome", "PlanOutcome", "apply", "plan", "resume", "run"]

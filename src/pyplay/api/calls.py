@@ -24,6 +24,7 @@ from pyplay.api.values import (
     Paths,
     PlanOptions,
     PlanOutcome,
+    ResumeOptions,
     RunOptions,
     Words,
 )
@@ -33,13 +34,20 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 _CALLERS_OWN = ("on_event", "cwd", "env", "cancel")
-_SELECTIONS = ("limit", "tags", "target", "inventory")
+_SELECTIONS = ("limit", "tags", "target", "inventory", "done")
 _CANCEL_SECONDS = 0.1
 
 
 def run(playbooks: Paths, **options: Unpack[RunOptions]) -> Outcome:
     """Run `playbooks`, as `pyplay PLAYBOOK` does. Raises Error."""
     return _outcome(*_call("run", playbooks, options, RunOptions))
+
+
+def resume(run_id: str = "last", **options: Unpack[ResumeOptions]) -> Outcome:
+    """Continue a stopped run, as `pyplay resume` does. Raises Error, also where the command would ask."""
+    if not _plain("run_id", run_id, str):
+        raise ValueError("run_id is empty; leave it out to resume the last run")
+    return _outcome(*_call("resume", run_id, options, ResumeOptions))
 
 
 def plan(playbooks: Paths, **options: Unpack[PlanOptions]) -> PlanOutcome:
@@ -56,7 +64,7 @@ def apply(plan_file: Path, **options: Unpack[ApplyOptions]) -> Outcome:
 
 def _outcome(end: Mapping[str, Any], stdout: str, stderr: str) -> Outcome:
     hosts = {name: HostStats(**counts) for name, counts in end["hosts"].items()}
-    return Outcome(exit_code=end["code"], hosts=hosts, stdout=stdout, stderr=stderr)
+    return Outcome(exit_code=end["code"], hosts=hosts, stdout=stdout, stderr=stderr, run_id=end["run_id"])
 
 
 def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) -> tuple[dict[str, Any], str, str]:
@@ -99,23 +107,27 @@ def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) ->
                 raise
             finally:
                 child.wait()
-        if end is None and child.returncode == -signal.SIGTERM:
-            raise Error("the call was cancelled", INTERRUPTED)
-        if end is None:
-            raise Error(_text(stderr).strip() or f"pyplay ended with status {child.returncode}", child.returncode)
+        if "code" not in end and child.returncode == -signal.SIGTERM:
+            raise Error("the call was cancelled", INTERRUPTED, end["run_id"])
+        if "code" not in end:
+            message = _text(stderr).strip() or f"pyplay ended with status {child.returncode}"
+            raise Error(message, child.returncode, end["run_id"])
         return end, _text(stdout), _text(stderr)
 
 
-def _follow(records: IO[bytes], on_event: Any) -> dict[str, Any] | None:
-    """Pass the child's events to `on_event`, and return its last record. Return None if it sent no such record."""
+def _follow(records: IO[bytes], on_event: Any) -> dict[str, Any]:
+    """Pass the child's events to `on_event`. Return the run's id, with the last record if the child has sent that."""
+    run_id = None
     for line in records:
         if line.endswith(b"\n"):  # otherwise the child was killed while it wrote
             record = json.loads(line)
             if record["kind"] == "end":
-                return record
-            if on_event is not None:
+                return {**record, "run_id": run_id}
+            if record["kind"] == "start":
+                run_id = run_id or record["run_id"]
+            elif on_event is not None:
                 on_event(Event(**record))
-    return None
+    return {"run_id": run_id}
 
 
 def _plain(name: str, value: Any, hint: Any) -> Any:

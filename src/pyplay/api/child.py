@@ -1,7 +1,7 @@
 """The process that carries out one call of the Python API.
 
 It reads its options as JSON from standard input. To the descriptor in its last argument it writes one line of JSON for
-each event, and a last one of the kind `end` unless the call has raised.
+each event, one of the kind `start` with the run's id, and a last one of the kind `end` unless the call has raised.
 """
 
 from __future__ import annotations
@@ -80,12 +80,19 @@ def _serve(verb: str, descriptor: int) -> int:
         request = flow.PlanRequest(run=RunRequest.of(options), out=options.get("out"))
         document, console = flow.plan(request, Caller(reporters=[warnings]))
         PlanText(console.output).write(document)
-        warnings.send("end", document=document)
+        warnings.send("end", code=0, document=document)
         return 0
     events = _Events(descriptor)
-    caller = Caller(reporters=[events])
+    caller = Caller(reporters=[events], on_start=lambda run_id: events.send("start", run_id=run_id))
     if verb == "run":
         code = plain_run.run(RunRequest.of(options), caller)
+    elif verb == "resume":
+        from pyplay.planning.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
+
+        (run,) = options.pop("playbooks")
+        names = {"start": "start", "limit": "limit", "done": "done", "check": "is_check", "yes": "is_confirmed"}
+        own = {field: options.pop(name) for name, field in names.items() if name in options}
+        code = resume(ResumeRequest(run=run, overrides=options, **own), caller)
     else:
         choices = {name: options.pop(name, False) for name in ("strict", "allow_newer")}
         (path,) = options.pop("playbooks")

@@ -16,11 +16,14 @@ Words: TypeAlias = str | Sequence[str]
 
 
 class Error(Exception):
-    """The call could not be carried out, for example because a playbook is invalid. A failed task is no Error."""
+    """The call could not be carried out, for example because a playbook is invalid. A failed task is no Error.
 
-    def __init__(self, message: str, exit_code: int) -> None:
+    `run_id` is that of the run, if it had begun.
+    """
+
+    def __init__(self, message: str, exit_code: int, run_id: str | None = None) -> None:
         super().__init__(message, exit_code)
-        self.message, self.exit_code = message, exit_code
+        self.message, self.exit_code, self.run_id = message, exit_code, run_id
 
     def __str__(self) -> str:
         return self.message
@@ -54,12 +57,16 @@ class HostStats:
 
 @dataclass(frozen=True, kw_only=True)
 class Outcome:
-    """How a run or an apply ended. `exit_code`, `stdout` and `stderr` are those of the command line."""
+    """How a run or an apply ended. `exit_code`, `stdout` and `stderr` are those of the command line.
+
+    `run_id` names it in the history and to `resume`. It is None if no run began.
+    """
 
     exit_code: int
     hosts: Mapping[str, HostStats]
     stdout: str = field(repr=False)
     stderr: str = field(repr=False)
+    run_id: str | None = None
 
     @property
     def ok(self) -> bool:
@@ -119,6 +126,21 @@ class RunOptions(PlaybookOptions, total=False):
     """The options of `run`."""
 
     check: bool
+
+
+class ResumeOptions(CommonOptions, total=False):
+    """The options of `resume`. `start` is the command line's `--from`."""
+
+    start: str
+    limit: str
+    done: str
+    check: bool
+    yes: bool
+    extra_vars: Mapping[str, Any]
+    force_handlers: bool
+    become: bool
+    become_user: str
+    become_method: str
 
 
 class PlanOptions(PlaybookOptions, total=False):
