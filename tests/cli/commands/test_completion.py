@@ -56,6 +56,15 @@ def test_completion_offers_exactly_the_fitting_words(typed: str, expected: list[
     assert candidates(typed.split(" ")) == expected
 
 
+@pytest.mark.usefixtures("project")
+@pytest.mark.parametrize("before", ["adhoc all -m", "doc", "module run"])
+def test_modules_are_completed(before: str) -> None:
+    Path("library").mkdir()
+    Path("library/linear.py").touch()
+    assert candidates([*before.split(), "line"]) == ["linear", "lineinfile"]
+    assert candidates([*before.split(), "ansible.builtin.line"]) == ["ansible.builtin.lineinfile"]
+
+
 def shell_environment() -> dict[str, str]:
     return {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "TERM": "dumb"}
 

@@ -1,4 +1,4 @@
-"""`pyplay completion bash|zsh|fish`: shell completion for commands, options, hosts, groups and tags.
+"""`pyplay completion bash|zsh|fish`: shell completion for commands, options, hosts, tags, runs and modules.
 
 The shell scripts contain no list of options, so an installed script never goes out of date. Instead, they pass the
 command line up to the cursor to `pyplay completion line`, which prints one candidate per line. Zsh and fish quote
@@ -66,10 +66,13 @@ complete -c pyplay -a '(__pyplay_words)'
 _LINE = "line"
 _HIDDEN = (_LINE, "words")  # `words` takes a line that is already split, for scripts that users saved
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f]")
+_TYPE_OPTION = re.compile(r"-t|--type")
 _INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
-_HOST_OPTIONS = ("--limit", "-l")
+_HOST_OPTIONS = ("--limit", "-l", "--done")
 _TAG_OPTIONS = ("--tags", "--skip-tags")
 _TASK_OPTIONS = ("--start-at-task",)
+_RUN_ARGUMENTS = ("run", "first", "second")
+_OFFERED_RUNS = 50
 
 
 @click.command(cls=Command, context_settings={"help_option_names": ["-h", "--help"], "ignore_unknown_options": True})
@@ -121,6 +124,11 @@ def candidates(typed: Sequence[str]) -> list[str]:
     if name == "help" and not positionals:
         return _with_prefix(word, [*COMMANDS, *TOPICS])
     arguments = [parameter for parameter in subcommand.params if isinstance(parameter, click.Argument)]
+    argument_name = arguments[len(positionals)].name if len(positionals) < len(arguments) else None
+    if argument_name in _RUN_ARGUMENTS:
+        return _with_prefix(word, _runs(name, word))
+    if argument_name == "module" or (name == "doc" and not any(map(_TYPE_OPTION.match, rest))):
+        return _with_prefix(word, _modules(word))
     choices = next((argument.type.choices for argument in arguments if isinstance(argument.type, click.Choice)), ())
     return [] if positionals else _with_prefix(word, (str(choice) for choice in choices if choice not in _HIDDEN))
 
@@ -165,6 +173,8 @@ def _complete_value(option: click.Option, before: Sequence[str], word: str) -> l
         return _complete_in_list(word, _tags(before))
     if names.intersection(_TASK_OPTIONS):
         return _with_prefix(word, _tasks(before))
+    if "--module-name" in names:
+        return _with_prefix(word, _modules(word))
     return []
 
 
@@ -178,6 +188,32 @@ def _complete_in_list(word: str, all_names: Iterable[str]) -> list[str]:
     head, last = word[:index], word[index:]
     sign = last[:1] if last[:1] in ("!", "&") else ""
     return [f"{head}{sign}{name}" for name in _with_prefix(last[len(sign) :], all_names)]
+
+
+def _runs(command: str, start: str) -> Iterable[str]:
+    """Return the newest runs that `command` can take, and whose ids begin with `start`."""
+    from pyplay.history.database import reading  # noqa: PLC0415  # only for the ids of runs
+    from pyplay.history.queries import History  # noqa: PLC0415
+    from pyplay.resume import checkpoint_files  # noqa: PLC0415
+    from pyplay.source.state import state_directory  # noqa: PLC0415
+
+    if command == "resume":
+        return [name.partition(".")[0] for name in checkpoint_files.unexpired()]
+    with reading(state_directory(os.environ)) as database:
+        if command == "undo":
+            return History(database).ids(start, _OFFERED_RUNS, applied_in=os.getcwd())  # noqa: PTH109  # str paths
+        return ["last", *History(database).ids(start, _OFFERED_RUNS)]
+
+
+def _modules(start: str) -> Iterable[str]:
+    """Return the built-in and the installed modules. The full names of the former follow once `start` has a dot."""
+    from pyplay.cli.tools.doc_files import DocFiles  # noqa: PLC0415  # only for names of modules
+    from pyplay.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.playbook.action_table import SHORT_NAMES  # noqa: PLC0415
+
+    directory = os.getcwd()  # noqa: PTH109  # str paths
+    installed = DocFiles(load_settings(os.environ, directory), directory).paths("module")
+    return [*SHORT_NAMES, *(row.full_name for row in SHORT_NAMES.values() if "." in start), *installed]
 
 
 def _project(before: Sequence[str]) -> Any:
