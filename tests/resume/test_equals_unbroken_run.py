@@ -1,0 +1,21 @@
+"""A run that is broken at a random place and then resumed leaves the same traces as the unbroken run."""
+
+from __future__ import annotations
+
+import os
+import secrets
+
+import pytest
+from random_projects.broken_runs import check
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(6))
+def test_seeded_examples(tmp_path, seed):
+    check(seed, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", range(int(os.environ.get("PYPLAY_RESUME_EXAMPLES", "60"))))
+def test_fresh_examples(tmp_path, number):
+    check(3 * secrets.randbelow(10**8) + number, tmp_path)
