@@ -45,3 +45,34 @@ def test_only_the_appended_groups_are_taken_back(lab):
 
     pyplay("destroy", "site.yml")
     assert groups() == {"late": "users", "early": "users", "dropped": "", "member": "staff users"}
+
+
+GRANTS = """
+- hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - {name: Users, user: {name: "{{ item }}", groups: "{{ more }}", append: true}, loop: [found, made]}
+    - {name: Admins, user: {name: "{{ item }}", groups: sudo, append: true}, loop: "{{ admins }}"}
+"""
+
+
+def test_a_user_who_stays_leaves_the_groups_that_no_task_asks_for(lab):
+    def apply(variables, *words):
+        run = lab.pyplay(
+            "apply", "site.yml", "--auto-approve", "-e", variables, "-i", lab.inventory(hosts=HOST), *words
+        )
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    lab("reset", HOST)
+    lab.write("site.yml", GRANTS)
+    lab.exec(HOST, "useradd -G audio found", check=True)
+    apply("{more: [audio, staff, users], admins: [found, made]}")
+    lab.exec(HOST, "usermod -aG video found", check=True)
+    fewer = "{more: [users], admins: []}"
+    assert "leaves staff, sudo" in apply(fewer)
+    assert "Pruned: 2 restored." in apply(fewer, "--prune")
+    lines = lab.exec(HOST, "id -Gn found; id -Gn made").splitlines()
+    assert [sorted(line.split()[1:]) for line in lines] == [["audio", "users", "video"], ["users"]]
+    assert "Orphans" not in apply(fewer, "--prune")

@@ -57,3 +57,36 @@ def test_a_resource_wanted_under_another_name_of_the_machine_stays(lab) -> None:
     assert "to remove" not in pyplay("twin", "apply", "--prune")
     pyplay("twin", "apply", "--stack=other")
     assert "the stack other manages it on twin" in pyplay("h3", "destroy")
+
+
+SITES = """
+- hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - apt: {name: [nginx-light, curl], update_cache: true}
+    - service: {name: nginx, state: started}
+    - copy:
+        dest: /etc/nginx/conf.d/{{ item }}.conf
+        content: "server { listen 80; server_name {{ item }}; return 200 'site {{ item }}'; }"
+      loop: "{{ sites.split(',') }}"
+      notify: Restart nginx
+  handlers:
+    - {name: Restart nginx, service: {name: nginx, state: restarted}}
+"""
+
+
+def test_a_pruned_virtual_host_is_no_longer_served(lab) -> None:
+    def served_after(sites: str) -> list[str]:
+        run = lab.pyplay(
+            "apply", "-i", lab.inventory(hosts="h3"), "site.yml", "--auto-approve", "--prune", f"-esites={sites}"
+        )
+        assert run.code == 0, run.out + run.err
+        return [
+            name for name in ("shop", "blog") if f"site {name}" in lab.exec("h3", f"curl -sH 'Host: {name}' 127.0.0.1")
+        ]
+
+    lab("reset", "h3")
+    lab.write("site.yml", SITES)
+    assert served_after("shop,blog") == ["shop", "blog"]
+    assert served_after("shop") == ["shop"]

@@ -141,6 +141,34 @@ def test_a_limit_retires_nothing(pyplay):
     check(judged(pyplay, "-ia,b,", "-e{'wanted': [a]}", "--limit=a"), expected)
 
 
+def test_a_limit_that_leaves_the_play_whole_changes_nothing(pyplay):
+    task = copy("{{ inventory_hostname }}{{ item }}", loop="{{ ansible_play_hosts }}")
+    write(pyplay, {"name": "Web", "hosts": "a,b", "tasks": [task]})
+    apply(pyplay, "-ia,b,c")
+    write(pyplay, {"name": "Web", "hosts": "a", "tasks": [task]})
+    check(judged(pyplay, "-ia,b,c", "--limit=a"), {"ab": NOT_ASKED_FOR})
+
+
+def test_state_is_followed_into_includes_and_roles(pyplay):
+    pyplay.write(
+        {
+            "more.yml": json.dumps([copy("included", when="missing")]),
+            "roles/app/tasks/main.yml": json.dumps([copy("of_role", when="missing")]),
+            "item.yml": json.dumps([copy("of_item", when="item.missing")]),
+        }
+    )
+    missing = {"missing": "{{ not probe.stat.exists }}"}
+    tasks = [
+        {"stat": {"path": "t/included"}, "register": "probe"},
+        {"include_tasks": "more.yml", "vars": missing},
+        {"include_role": {"name": "app"}, "vars": missing},
+        {"include_tasks": "item.yml", "loop": [missing]},
+    ]
+    write(pyplay, {"tasks": tasks})
+    apply(pyplay, "-ia,")
+    check(judged(pyplay, "-ia,"), dict.fromkeys(("included", "of_role", "of_item"), "`probe` holds"))
+
+
 def test_a_role_that_is_listed_twice_hides_no_orphan(pyplay):
     pyplay.write({"roles/base/tasks/main.yml": json.dumps([copy("{{ 'base' }}")])})
     write(pyplay, {"roles": ["base", "base"], "tasks": [copy("deleted")]})

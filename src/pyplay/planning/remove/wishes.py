@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.graph.profiles import names_set_by
 from pyplay.graph.variables import PlayVariables, Reads, templates_in
 from pyplay.run.dependencies import analyses_of
+from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 from pyplay.variables.magic import FALLBACKS, MAGIC
 
@@ -30,7 +31,7 @@ _PLATFORM = re.compile(
 )
 """The facts that say what kind of machine a host is. They select among the user's wishes, and are no state."""
 _NO_FACTS = frozenset({*MAGIC, *FALLBACKS, "ansible_facts", "ansible_loop", "ansible_loop_var", "ansible_managed"})
-_PLAY_HOSTS = ("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts", "hostvars")
+_PLAY_HOSTS = ("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts")
 _GROUPS = ("groups", "group_names", "hostvars")
 _CONSTANTS = frozenset({
     "playbook_dir", "role_path", "role_name", "inventory_hostname", "inventory_hostname_short", "omit", "range", "dict",
@@ -49,7 +50,7 @@ class Wishes:
 
     Attributes:
         all_variables: Why any variable may lack its usual value.
-        play_hosts: Why the hosts of a play may be fewer than usual.
+        play_hosts: Why the hosts of a play may be fewer than usual, apart from `--limit`.
         groups: Why the groups may lack hosts.
         variables: The same for single variables, by name.
     """
@@ -58,7 +59,8 @@ class Wishes:
         self._project, self._facts = project, trace.facts
         self._play_variables: dict[int, PlayVariables] = {}
         self.all_variables, self.groups = sources, sources
-        self.play_hosts = limit or next(iter(trace.failures.values()), "")
+        self._limit, self._limited_plays = limit, dict[int, bool]()
+        self.play_hosts = next(iter(trace.failures.values()), "")
         self.variables = {"ansible_limit": "--limit was used"} if project.options.limit else {}
         self.add_results(project.loader.tasks.values())
 
@@ -78,17 +80,19 @@ class Wishes:
         doubts = (
             doubt
             for reads in (tests, self._reads(play, task, templates_in(value)))
-            for doubt in self._doubts(reads, own, evaluation.setback, has_facts=evaluation.has_facts)
+            for doubt in self._doubts(play, reads, own, evaluation.setback, has_facts=evaluation.has_facts)
         )
         return next(filter(None, doubts), "")
 
     def play_doubt(self, play: Play, value: Any) -> str:
         """Like `doubt`, for the value of one of the keywords of `play`."""
         return next(
-            filter(None, self._doubts(self._reads(play, None, templates_in(value)), (), "", has_facts=True)), ""
+            filter(None, self._doubts(play, self._reads(play, None, templates_in(value)), (), "", has_facts=True)), ""
         )
 
-    def _doubts(self, reads: Reads, loop_variables: Iterable[str], setback: str, *, has_facts: bool) -> Iterator[str]:
+    def _doubts(
+        self, play: Play, reads: Reads, loop_variables: Iterable[str], setback: str, *, has_facts: bool
+    ) -> Iterator[str]:
         names = sorted(reads.names.keys() - _CONSTANTS - set(loop_variables))
         yield from (self.variables.get(name, "") for name in names)
         facts = [name for name in names if name in self._facts or name.startswith(_FACT_PREFIXES)]
@@ -102,9 +106,21 @@ class Wishes:
             yield "it reads the output of a command" if _COMMAND_LOOKUP.search(text) else ""
             yield "it ignores the errors of a lookup" if _IGNORED_ERRORS.search(text) else ""
         yield "it computes the names of variables" if reads.any_name else ""
-        yield from (self.play_hosts for name in names if name in _PLAY_HOSTS)
+        if "hostvars" in names:
+            yield self._limit or self.play_hosts
+        if any(name in _PLAY_HOSTS for name in names):
+            yield self._limit if self._limit and self._is_limited(play) else self.play_hosts or self.groups
         yield from (self.groups for name in names if name in _GROUPS)
         yield (setback or self.all_variables) if names else ""
+
+    def _is_limited(self, play: Play) -> bool:
+        """Whether `--limit` leaves out a host that `play` would have."""
+        if play.id not in self._limited_plays:
+            analyses = analyses_of(self._project, [play])
+            unlimited = replace(analyses, options=replace(analyses.options, limit=None))
+            hosts = analyses.hosts(play)  # empty if they are known only at run time
+            self._limited_plays[play.id] = not hosts or hosts != unlimited.hosts(play)
+        return self._limited_plays[play.id]
 
     def _reads(self, play: Play, task: Task | None, texts: Iterable[str]) -> Reads:
         reads = Reads()
