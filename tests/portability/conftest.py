@@ -21,5 +21,5 @@ def project(tmp_path: Path) -> Path:
     os.utime(project / "tree/left-out", (10**9, 10**9))
     os.utime(project / "tree/leaf", (1e9 + 0.75, 1e9 + 0.75))
     for kind in ("gztar", "zip"):
-        shutil.make_archive(str(project / "tree"), kind, project, "tree")
+        shutil.make_archive(str(project / "tree"), kind, project, "tree", owner="root", group="root")
     return project

@@ -81,6 +81,7 @@ class ActionModule(ActionBase):
 """
 
 
+@pytest.mark.needs("ssh")
 def test_forked_processes_resolve_names_open_urls_and_run_plugins(project):
     (project / "site.yml").write_text(FORKED_WORK)
     (project / "action_plugins").mkdir()

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 Contents = Callable[[], Mapping[str, Any]]
 _AS_ON_HOSTS = (
     "common.collections", "common.dict_transformations", "common.process", "compat.version", "parsing.convert_bool",
-    "six", "urls",
+    "urls",
 )  # fmt: skip
 """The `module_utils` that many plugins use. They are imported as part of pyplay, so their bytecode is cached."""
 
@@ -206,6 +206,10 @@ def contents_table(
             yaml_dump=yaml.safe_dump,
         ),
         "ansible.module_utils.datatag": partial(_pick, values, "native_type_name"),
+        "ansible.module_utils.six": lambda: {
+            **_shipped("six"),
+            **_pick(text.shipped("common.collections"), "is_iterable"),
+        },
         "ansible.module_utils.six.moves": _moves,
         "ansible.module_utils.six.moves.urllib": members(),
         "ansible.module_utils.six.moves.urllib.error": lambda: _public(__import__("urllib.error").error),
