@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.config.settings import load_settings
 from pyplay.diagnostics.errors import AuthorError, OptionsError
+from pyplay.inventory.patterns import HostNames
 from pyplay.pull.checkout import check_out
 from pyplay.pull.own_work import check_remote_has_all
 from pyplay.source.state import state_directory
@@ -115,7 +116,7 @@ def _request_in(directory: Path, run: RunRequest, fqdn: str) -> RunRequest:
         run,
         playbooks=_playbooks(directory, run.playbooks, fqdn),
         connection=run.connection or "local",
-        limit=run.limit or ",".join(dict.fromkeys(["localhost", *names, "127.0.0.1"])),
+        limit=run.limit or HostNames(",".join(dict.fromkeys(["localhost", *names, "127.0.0.1"]))),
         extra_vars=[f"@{_outside(text[1:])}" if text.startswith("@") else text for text in run.extra_vars],
         vault_id=[
             label + at + _outside(source) for label, at, source in (text.rpartition("@") for text in run.vault_id)
