@@ -33,7 +33,7 @@ from pyplay.tasks.evaluate import Evaluator, GuardedLookups
 from pyplay.tasks.hosts.access import start_runner
 from pyplay.tasks.hosts.connections import Connections
 from pyplay.tasks.hosts.open_calls import OpenCalls
-from pyplay.tasks.lookahead.guard import refuse_ahead, refuse_outside
+from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.lookahead.items import LoopGate
 from pyplay.tasks.remote import TaskRemote
 from pyplay.tasks.task_run import TaskRun
@@ -108,7 +108,7 @@ class Bench:
             filters=FILTERS,
             tests=TESTS,
             lookups=GuardedLookups(LOOKUPS, refuse_ahead),
-            on_external_read=refuse_outside,
+            on_clock_read=refuse_ahead,
         )
         self.builder = ModuleBuilder(ModuleSearch(settings, [self.basedir]))
         self.play = Play(id=1, path=f"{self.basedir}/site.yml", basedir=self.basedir, origin=Origin("site.yml", 1, 1))

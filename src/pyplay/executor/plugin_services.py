@@ -124,7 +124,7 @@ class PluginServices:
     def new_environment(self, **guards: Any) -> TemplateEnvironment:
         """Return a new template environment.
 
-        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `on_external_read`.
+        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `on_clock_read`.
         """
         # Imported late, because it would double the time of --list-tasks.
         from pyplay.plugins.api.standard import standard_environment  # noqa: PLC0415

@@ -21,7 +21,7 @@ from pyplay.executor.worker import run_worker
 from pyplay.source import inputs as outside
 from pyplay.source import limits
 from pyplay.tasks.evaluate import GuardedLookups
-from pyplay.tasks.lookahead.guard import refuse_ahead, refuse_outside
+from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.task_run import RunMode
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import Codec
@@ -113,7 +113,7 @@ def setup_of(
     def guard_lookups(lookups: Lookups) -> GuardedLookups:
         return GuardedLookups(mode.lookups(wrap_lookups(lookups)), refuse_ahead)
 
-    environment = services.new_environment(guard_lookups=guard_lookups, on_external_read=refuse_outside)
+    environment = services.new_environment(guard_lookups=guard_lookups, on_clock_read=refuse_ahead)
     cache = fact_cache(settings, notices, services.plugins.cache)
     variables = VariableManager(
         inventory,

@@ -25,13 +25,13 @@ from pyplay.source.inputs import stat
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
-from pyplay.templating.compiler.calls import CallTable, report_external_reads
+from pyplay.templating.compiler.calls import CallTable, report_clock_reads
 from pyplay.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
 from pyplay.templating.compiler.lexer import TemplateLexer
 from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import ScopeContext, ScopedTemplate, globals_of
 from pyplay.templating.lazy import LazyMap
-from pyplay.templating.marks import DISK, is_lazy
+from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.rendering import RenderState
 from pyplay.templating.result_size import check_repetition
@@ -62,10 +62,6 @@ _VARIABLE_PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?
 _JINJA_KEYWORDS = frozenset(
     {"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"}
 )
-
-
-def _ignore_external_read(_kind: str) -> None:
-    """Do nothing."""
 
 
 class JinjaEnvironment(SandboxedEnvironment):
@@ -105,7 +101,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         untyped_self: Any = self
         table = partial(
             self.table_class,
-            on_external_read=owner.on_external_read,
+            on_clock_read=owner.on_clock_read,
             secrets=owner.secrets,
             tolerate=owner.state.tolerate,
         )
@@ -114,7 +110,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         )
         self.tests = table("test", tests, untyped_self.tests, short_name_finders.get("test"))
         names = globals_of(self)
-        names.update(functions.GLOBALS, omit=OMIT, now=report_external_reads(functions.now, owner.on_external_read))
+        names.update(functions.GLOBALS, omit=OMIT, now=report_clock_reads(functions.now, owner.on_clock_read))
         names[EMBEDDED] = functions.render_constant
 
     def for_files(self, options: Mapping[str, Any]) -> JinjaEnvironment:
@@ -216,7 +212,6 @@ class JinjaEnvironment(SandboxedEnvironment):
     def _load_template(self, name: str, globals: Any) -> jinja2.Template:  # noqa: A002  # Jinja's name
         """Return the template file that an include, import or extends names."""
         del globals
-        self.owner.on_external_read(DISK)
         templar = self.owner.state.templar
         path = templar.find_template(name) if templar is not None else None
         if path is None:
@@ -289,7 +284,7 @@ class TemplateEnvironment:
         read_bytes: Reads a file and decrypts it if necessary. It is passed to lookups, too.
         short_name_finders: For "filter" and "test", a function that searches the collections for a short name.
             It is called only if no other function has that name.
-        on_external_read: Called with `marks.DISK` or `marks.CLOCK` before a template reads the disk or the clock.
+        on_clock_read: Called before a template reads the clock.
     """
 
     jinja_class = JinjaEnvironment
@@ -306,14 +301,14 @@ class TemplateEnvironment:
         inventory_hostnames: Callable[[str], list[str]] | None = None,
         read_bytes: Callable[[str], bytes] | None = None,
         short_name_finders: Mapping[str, ShortNameFinder] | None = None,
-        on_external_read: Callable[[str], object] | None = None,
+        on_clock_read: Callable[[], object] | None = None,
     ) -> None:
         self.settings = settings
         self.lookups: Mapping[str, Callable[..., Any]] = lookups if lookups is not None else {}
         self.secrets = secrets if secrets is not None else SecretTexts()
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
-        self.on_external_read = on_external_read or _ignore_external_read
+        self.on_clock_read = on_clock_read or (lambda: None)
         self.state = RenderState(self.secrets)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
         self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})

@@ -29,14 +29,8 @@ def is_lazy(function: object) -> bool:
     return bool(getattr(function, LAZY, False))
 
 
-DISK, CLOCK = "disk", "clock"
-"""The kinds of external state that a function may read.
-
-Look-ahead, which renders a task before the earlier ones have finished, must not read this state too early.
-"""
-
-READS = "pyplay_reads"
-"""The attribute that holds `DISK` or `CLOCK` on a marked function."""
+READS_CLOCK = "pyplay_reads_clock"
+"""The attribute that `reads_clock` sets."""
 
 TASK_STATE: ContextVar[dict[Any, Any] | None] = ContextVar("task_state", default=None)
 """What plugins keep until the running task ends on its host. It is None outside tasks."""
@@ -44,21 +38,10 @@ TASK_STATE: ContextVar[dict[Any, Any] | None] = ContextVar("task_state", default
 _BUILTIN_PACKAGES = frozenset({"pyplay", "jinja2", "markupsafe", "builtins", "operator", "_operator", "math"})
 
 
-def reads_disk(function: Function) -> Function:
-    """Mark a filter or test whose result depends on the controller's disk, which an earlier task may change."""
-    setattr(function, READS, DISK)
-    return function
-
-
 def reads_clock(function: Function) -> Function:
-    """Mark a filter or function whose result depends on the current time."""
-    setattr(function, READS, CLOCK)
+    """Mark a filter or function whose result depends on the current time, so that no loop item calls it early."""
+    setattr(function, READS_CLOCK, True)
     return function
-
-
-def external_state_of(function: object) -> str:
-    """Return `DISK` or `CLOCK` if `function` reads that state, else "". Plugins are assumed to read the disk."""
-    return getattr(function, READS, "" if is_builtin_function(function) else DISK)
 
 
 def is_builtin_function(function: object) -> bool:

@@ -14,7 +14,7 @@ LATER = {"file": {"path": "$D/later", "state": "touch"}}
 LOOP = {"copy": {"content": "a", "dest": "$D/{{ item }}"}, "loop": ["1", "2", "raced", "4", "5"]}
 JOB = {"async": 30, "poll": 1}
 RACES = {
-    "items and tasks that were sent ahead": {"lab": True, "tasks": [{"ping": {}}, LOOP, LATER], "left": "1 2 raced"},
+    "items that were sent ahead": {"lab": True, "tasks": [{"ping": {}}, LOOP, LATER], "left": "1 2 raced"},
     "a job": {"tasks": [{"lineinfile": {"path": "$D/raced", "line": "a", "create": True}, **JOB}, LATER]},
     "a job of others": {"slow": True, "tasks": [{"flag": {"path": "$D/raced"}, **JOB}, LATER]},
     "a script": {"slow": True, "files": {"s": ""}, "tasks": [{"script": "s removes=$D/raced"}, LATER]},

@@ -12,8 +12,6 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.templating.marks import CLOCK
-
 if TYPE_CHECKING:
     from collections.abc import Container, Coroutine, Generator, Iterable
 
@@ -38,12 +36,6 @@ def refuse_ahead() -> None:
     """Raise NotAhead if the current item is being evaluated ahead of its turn."""
     if _AHEAD.get():
         raise NotAhead
-
-
-def refuse_outside(what: str) -> None:
-    """Raise NotAhead if the current item is running ahead, and the external state `what` is the clock."""
-    if what == CLOCK:
-        refuse_ahead()
 
 
 def file_stamp(path: str, began: int) -> list[object]:

@@ -25,7 +25,7 @@ from pyplay.templating.atoms import ATOMS
 from pyplay.templating.compiler.replayed import make_replayable
 from pyplay.templating.guarded import guard
 from pyplay.templating.identity import identified
-from pyplay.templating.marks import external_state_of, is_builtin_function, is_lazy
+from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
 from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
@@ -263,15 +263,14 @@ def _prepare_trusted(arg: Any) -> Any:
     return plain_keeping_trust(_require_defined(arg))
 
 
-def report_external_reads(function: Function, on_external_read: Callable[[str], object]) -> Function:
-    """If `function` reads the disk or the clock, wrap it so that it calls `on_external_read` first."""
-    reads = external_state_of(function)
-    if not reads:
+def report_clock_reads(function: Function, on_clock_read: Callable[[], object]) -> Function:
+    """If `function` reads the clock, wrap it so that it calls `on_clock_read` first."""
+    if not getattr(function, READS_CLOCK, False):
         return function
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
-        on_external_read(reads)
+        on_clock_read()
         return function(*args, **kwargs)
 
     return call
@@ -292,13 +291,13 @@ class CallTable(dict[str, Any]):
         fallback: Mapping[str, Any],
         find_short_name: ShortNameFinder | None = None,
         *,
-        on_external_read: Callable[[str], object],
+        on_clock_read: Callable[[], object],
         secrets: SecretTexts,
         tolerate: Tolerate,
     ) -> None:
         super().__init__()
         self._secrets, self._tolerate = secrets, tolerate
-        self._on_external_read = on_external_read
+        self._on_clock_read = on_clock_read
         self._kind, self._functions, self._fallback, self._find_short_name = kind, functions, fallback, find_short_name
 
     def __missing__(self, name: str) -> Function:
@@ -310,7 +309,7 @@ class CallTable(dict[str, Any]):
         if not view().is_live and not is_builtin_function(function):
             # only plans and applies need it
             function = make_replayable(name, function)
-        function = report_external_reads(function, self._on_external_read)
+        function = report_clock_reads(function, self._on_clock_read)
         call = wrap_function(self._kind, name.rpartition(".")[2], function, self._secrets, self._tolerate)
         self[name] = call
         return call

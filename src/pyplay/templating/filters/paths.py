@@ -13,7 +13,6 @@ from pyplay.source import inputs
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, short_repr, type_name
 from pyplay.templating.globs import matching_files
-from pyplay.templating.marks import reads_disk
 
 
 def _text(value: Any, name: str) -> str:
@@ -52,7 +51,6 @@ def normpath(value: Any) -> str:
     return os.path.normpath(_text(value, "normpath"))
 
 
-@reads_disk
 def realpath(value: Any) -> str:
     """Return the absolute path, with symbolic links resolved on the controller."""
     return inputs.realpath(_text(value, "realpath"))
@@ -107,7 +105,6 @@ def win_splitdrive(value: Any) -> tuple[str, str]:
     return ntpath.splitdrive(_text(value, "win_splitdrive"))
 
 
-@reads_disk
 def fileglob(value: Any) -> list[str]:
     """Return the files, not directories, on the controller that a shell pattern matches, sorted."""
     return matching_files(_text(value, "fileglob"))

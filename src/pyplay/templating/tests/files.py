@@ -10,7 +10,6 @@ from typing import Any
 from pyplay.source import inputs
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr, type_name
-from pyplay.templating.marks import reads_disk
 
 
 def _path(value: Any) -> str:
@@ -24,37 +23,31 @@ def _path_or_number(value: Any) -> str:
     return f"/dev/fd/{value:d}" if isinstance(value, int) else _path(value)
 
 
-@reads_disk
 def exists(value: Any) -> bool:
     """Whether a path exists; a broken link does not count."""
     return inputs.exists(_path_or_number(value))
 
 
-@reads_disk
 def link_exists(value: Any) -> bool:
     """Whether a path exists, even as a broken link."""
     return inputs.exists(_path(value)) or inputs.is_link(_path(value))
 
 
-@reads_disk
 def is_file(value: Any) -> bool:
     """Whether a path leads to a regular file."""
     return inputs.is_file(_path_or_number(value))
 
 
-@reads_disk
 def is_directory(value: Any) -> bool:
     """Whether a path leads to a directory."""
     return inputs.is_dir(_path_or_number(value))
 
 
-@reads_disk
 def is_link(value: Any) -> bool:
     """Whether a path is a symbolic link."""
     return inputs.is_link(_path(value))
 
 
-@reads_disk
 def is_mount(value: Any) -> bool:
     """Whether a path is a mount point."""
     return inputs.view().query_path(os.path.ismount, _path(value))
@@ -67,7 +60,6 @@ def is_absolute(value: Any) -> bool:
     return os.path.isabs(_path(value))
 
 
-@reads_disk
 def same_file(value: Any, other: Any) -> bool:
     """Whether two paths lead to the same file or directory."""
     try:

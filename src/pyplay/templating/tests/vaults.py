@@ -10,7 +10,7 @@ from pyplay.source import inputs
 from pyplay.source.vault import HEADER, Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, short_repr
-from pyplay.templating.marks import lazy, reads_disk
+from pyplay.templating.marks import lazy
 from pyplay.templating.sealed import DecryptedText, Sealed
 
 
@@ -22,7 +22,6 @@ def vault_encrypted(value: Any) -> bool:
     return isinstance(value, (VaultText, Sealed, DecryptedText)) or (isinstance(value, Secret) and value.literal)
 
 
-@reads_disk
 def vaulted_file(value: Any) -> bool:
     """Whether a file of the controller is encrypted as a whole."""
     try:
