@@ -21,7 +21,7 @@ import time
 import zipfile
 import zlib
 
-from pyplay.remote.module_utils import channel, files, phrases, process, staging, tar_options, trees
+from pyplay.remote.module_utils import channel, files, phrases, process, scratch, staging, tar_options, trees
 from pyplay.remote.module_utils.modes import current_umask
 from pyplay.remote.module_utils.module import missing_path
 
@@ -200,7 +200,7 @@ class Tar:
                 offsets.add(member.offset)
         if not offsets:
             return {"cmd": [], "rc": 0, "out": "", "err": ""}
-        with tempfile.NamedTemporaryFile(prefix=".pyplay-") as selection:
+        with tempfile.NamedTemporaryFile(prefix=".pyplay-", dir=scratch.directory()) as selection:
             with tarfile.open(self.path) as source, tarfile.open(selection.name, "w") as target:
                 for info in source:
                     if info.offset in offsets:
@@ -541,15 +541,16 @@ class LocalArchive:
         self.path = self.temporary.path
 
     def _receive(self, module):
-        handle, self.path = tempfile.mkstemp("", ".pyplay-")
         self.temporary = self
-        with os.fdopen(handle, "wb") as stream:
-            try:
+        try:
+            handle, self.path = tempfile.mkstemp("", ".pyplay-", scratch.directory())
+            with os.fdopen(handle, "wb") as stream:
                 for piece in channel.request_blob("src"):
                     stream.write(piece)
-            except KeyError:
-                self.close()
-                module.fail(phrases.NO_ARCHIVE % module.args["src"])
+        except KeyError:
+            module.fail(phrases.NO_ARCHIVE % module.args["src"])
+        except OSError as error:
+            module.fail("cannot store %s in remote_tmp: %s" % (module.args["src"], error.strerror or error))
 
     def close(self):
         """Remove the archive that was fetched."""
