@@ -9,11 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.config.settings import SETTINGS, Settings, load_settings
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Container, Mapping
 
 _PREFIXES = ("ANSIBLE_", "PYPLAY_")
 _MAY_BE_SECRET = re.compile(r"PASS|PW|TOKEN|SECRET|KEY|PIN\b|AUTH|CRED")
@@ -56,8 +55,8 @@ class Restored:
     lost: list[str]
 
 
-def configuration_of(settings: Settings) -> Configuration:
-    """Return what a checkpoint keeps of `settings` and of the environment."""
+def configuration_of(settings: Settings, compared: Container[str]) -> Configuration:
+    """Return what a checkpoint keeps of `settings` and of the environment. `restore` explains `compared`."""
     names = [row.name for row in SETTINGS if not (row.secret or row.name.startswith(_OF_THE_TERMINAL))]
     values = {name: getattr(settings, name) for name in names}
     values |= {name: _without_password(getattr(settings, name)) for name in _URLS}
@@ -66,11 +65,11 @@ def configuration_of(settings: Settings) -> Configuration:
         {name: origin for name, origin in settings.origins.items() if name in values},
         settings.config_file,
         frozenset(name for name in _URLS if values[name] != getattr(settings, name)),
-        {name: os.environ[name] for name in _configuring_variables() if name not in inputs.variables_read},
+        {name: os.environ[name] for name in _configuring_variables() if name not in compared},
     )
 
 
-def restore(stored: Configuration, compared: Mapping[str, str]) -> Restored:
+def restore(stored: Configuration, compared: Container[str]) -> Restored:
     """Give this process the environment of the stopped run, and return its settings. Raises OptionsError.
 
     The variables in `compared` are the playbook's own, and stay as they are.
@@ -91,7 +90,8 @@ def restore(stored: Configuration, compared: Mapping[str, str]) -> Restored:
     origins = {name: origin for name, origin in present.origins.items() if name not in values} | {
         name: origin for name, origin in stored.origins.items() if name in values
     }
-    settings = present.changed(**values, origins=origins, config_file=stored.config_file)
+    config_file = stored.config_file if stored.config_file and Path(stored.config_file).exists() else None
+    settings = present.changed(**values, origins=origins, config_file=config_file)
     return Restored(settings, _overruled(settings, before, directory), lost)
 
 

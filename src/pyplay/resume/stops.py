@@ -54,7 +54,8 @@ def conclude_stopped(journal: Journal, console: Console, *, has_succeeded: bool)
     if project.caller.core_form or not stops or not (journal.entries or isinstance(journal, Replay)):
         return
     try:
-        save(project, maker.checkpoint(stops), configuration_of(project.settings))
+        checkpoint = maker.checkpoint(stops)
+        save(project, checkpoint, configuration_of(project.settings, checkpoint.environment))
         # Only a terminal gets the id, so that equal runs write equal text to pipes.
         command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
         advice = [f"To go on from there: {command}", *maker.old_values(command)]
