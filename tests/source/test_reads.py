@@ -43,6 +43,7 @@ GENERAL = {
     "executor/cluster/zones.py": "pyplay_zone, which is in the table",
     "run/checks/cluster.py": "whether a connection variable is a template",
     "run/checks/static.py": "whether a role's argument is defined",
+    "resume/routes.py": "a host's connection, address, port and user, only to compare them",
     "resume/fingerprints.py": "what templates name, to notice edits",
     "explain/place.py": "the variable that the user asks about, and what its templates name",
     "explain/definitions.py": "as `explain/place.py`",
