@@ -73,12 +73,23 @@ def test_a_message_does_not_put_a_task_in_doubt(site):
     assert "Before run" not in site.resume().err
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("action", ["shell", "raw"])
 def test_a_task_that_timed_out_is_in_doubt(site, action):
     wait = {"name": "wait", action: f"touch waiting; {shell_wait(site.root / 'go')}", "timeout": 2}
     site.stop(play(gate("connect"), wait), broken="", words=("-l", "a"))
     (site.root / "go").touch()
     assert "the outcome of 'wait' is unknown" in site.refusal()
+
+
+def test_a_cancelled_module_is_named_and_notifies_without_a_question(site):
+    site.pyplay.write({"library/slow": f"#!/bin/sh\ntouch waiting; {shell_wait('go')}; echo {{}}"})
+    site.write(play({"slow": None, "notify": "restart"}))
+    with site.waiting("-l", "a") as process:
+        process.terminate()
+        process.communicate()
+    assert "a: 'slow' was cancelled; it would run again" in site.resume().err
+    assert site.log() == {"a": ["restart"]}
 
 
 def test_an_interrupt_leaves_only_the_running_item_in_doubt(linked):

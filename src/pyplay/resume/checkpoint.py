@@ -196,11 +196,18 @@ def _with_defaults(record: Any) -> type:
 
 
 def _with_loop(place: Step) -> Step:
-    """Return `place` with the `items` of format 1 as a `loop`, which has only the finished items."""
+    """Return `place` with the `items` of format 1 as a `loop`, in which only the finished items are known."""
     if not place.items:
         return place
-    values = (item.result.get(item.result.get("ansible_loop_var", "item"), item.label) for item in place.items)
-    return replace(place, items=(), loop=LoopProgress([*map(digest, values)], dict(enumerate(place.items))))
+    finished: dict[int, ItemResult] = {}
+    digests: list[str] = []
+    for item in place.items:
+        values = item.result  # they tell the position only under `index_var` or `extended`
+        position = values.get(values.get("ansible_index_var", ""), values.get("ansible_loop", {}).get("index0"))
+        digests += [""] * (position - len(digests) if isinstance(position, int) else 0)
+        finished[len(digests)] = item
+        digests.append(digest(values.get(values.get("ansible_loop_var", "item"), item.label)))
+    return replace(place, items=(), loop=LoopProgress(digests, finished))
 
 
 class _Pickler(pickle.Pickler):

@@ -297,9 +297,10 @@ class Rehearsal(Replay):
                 result = ", but has no result to register" if task and task.register else ""
                 self.notes.add(host, f"{subject} counts as finished{result}")
                 continue
-            is_harmless = place.doubt == "cancelled" and task and short_name(task.resolved_action) not in _COMMANDS
-            findings = self.notes if is_harmless else self.risks
-            findings.add(host, f"{_DOUBTS[place.doubt].format(subject)}; it would run again")
+            if place.doubt == "cancelled" and task and short_name(task.resolved_action) not in _COMMANDS:
+                self.notes.add(host, f"{subject} was cancelled; it would run again")
+            else:
+                self.risks.add(host, f"{_DOUBTS[place.doubt].format(subject)}; it would run again")
 
     def _check_selections(self) -> None:
         """Raise AuthorError if `--limit` or `--done` cannot do what the user means."""
