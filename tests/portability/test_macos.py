@@ -23,7 +23,7 @@ SIMULATION = Path(__file__).with_name("without_linux")
 DEMO = Path(__file__).parents[2] / "examples/demo.py"
 # The Runner starts as `python -I -S -Xutf8 -c PROGRAM MARKER`, which would not read sitecustomize.
 HOST_PYTHON = f"""#!/bin/sh
-exec "{sys.executable}" -I -S -c "__import__('sys').path.append('{SIMULATION}'); import sitecustomize; $5" "$6"
+exec "{sys.executable}" -I -S -c "__import__('sys').path.insert(0, '{SIMULATION}'); import sitecustomize; $5" "$6"
 """
 
 
