@@ -30,6 +30,8 @@ LETTERS = (
     ("V", 0x00100000, "verity"),
 )
 _BIT = {letter: bit for letter, bit, _ in LETTERS}
+OF_THE_FILE_SYSTEM = sum(_BIT[letter] for letter in "eINEV")
+"""The flags that say how a file is stored. chattr cannot clear them, and a copy does not inherit them."""
 
 
 def _ioctl_number(read: bool, kind: str, index: int) -> int:
@@ -105,8 +107,7 @@ def wanted_flags(text: str, current: int) -> int:
         return current | bits
     if operator == "-":
         return current & ~bits
-    # keep the flags that chattr cannot clear
-    return (current & (_BIT["e"] | _BIT["I"] | _BIT["N"] | _BIT["E"] | _BIT["V"])) | bits
+    return (current & OF_THE_FILE_SYSTEM) | bits
 
 
 def write_flags(path: str, value: int) -> None:

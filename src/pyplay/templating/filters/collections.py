@@ -33,17 +33,17 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
         raise FilterError(f"requires a list of dictionaries, not {type_name(value)}")
     result: dict[Any, Any] = {}
     for item in value:
-        if not is_mapping(item):
-            raise FilterError(f"requires a list of dictionaries, but an item is {type_name(item)}: {short_repr(item)}")
-        if key_name not in item or value_name not in item:
-            raise FilterError(
-                f"an item is missing {key_name!r} or {value_name!r}: {short_repr(item)}",
-                help="set their names with key_name and value_name",
-            )
-        key: Any = item[key_name]
+        try:  # items may also be lists or tuples, with numbers as the names
+            key, member = item[key_name], item[value_name]
+        except TypeError:
+            message = f"requires a list of dictionaries, but an item is {type_name(item)}: {short_repr(item)}"
+            raise FilterError(message) from None
+        except LookupError:
+            message = f"an item is missing {key_name!r} or {value_name!r}: {short_repr(item)}"
+            raise FilterError(message, help="set their names with key_name and value_name") from None
         if isinstance(key, (list, dict)):
-            raise FilterError(f"{short_repr(item[key_name])} cannot be a key")
-        result[key] = item[value_name]
+            raise FilterError(f"{short_repr(key)} cannot be a key")
+        result[key] = member
     return result
 
 

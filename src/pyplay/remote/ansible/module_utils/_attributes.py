@@ -257,10 +257,9 @@ class FileAttributes:
             files.copy_with_attributes(src, os.path.realpath(dest))
         except ModuleFailed as failed:
             raise OSError(failed.result.get("msg", "cannot copy %s to %s" % (src, dest))) from None
-        wanted = self.get_file_attributes(src, include_version=False)
-        current = self.get_file_attributes(dest, include_version=False)
-        if wanted.get("attr_flags", "") != current.get("attr_flags", ""):
-            self.set_attributes_if_different(dest, "=" + wanted.get("attr_flags", ""), changed=True)
+        wanted, current = ((flags.read_flags(path) or 0) & ~flags.OF_THE_FILE_SYSTEM for path in (src, dest))
+        if wanted != current:
+            self.set_attributes_if_different(dest, "=" + flags.letters(wanted), changed=True)
 
     def atomic_move(self, src, dest, unsafe_writes=False, keep_dest_attrs=True):
         """Atomically replace `dest` with `src`, keeping the attributes of the old `dest`.

@@ -28,4 +28,4 @@ def boolean(value, strict=True):
         if not strict:
             return False
     words = ", ".join(sorted(set(map(str, BOOLEANS))))
-    raise TypeError("%r is not a valid boolean; use one of: %s" % (value, words))
+    raise TypeError("'%s' is not a valid boolean; use one of: %s" % (value, words))
