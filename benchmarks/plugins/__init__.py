@@ -1,4 +1,4 @@
-"""The plugins of the ansible package, run here and in ansible-core, for plugin-compatibility.md.
+"""The plugins of the ansible package, run here and in ansible-core.
 
-Run by hand: `table` for filters, tests and lookups; `observe` and then `kinds` for all other kinds.
+Run by hand: `table` for filters, tests and lookups; `observe` and then `kinds` for all other kinds; `imports`.
 """

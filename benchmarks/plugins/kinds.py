@@ -1,7 +1,6 @@
-"""Load every plugin of the ansible package that is a class, and write the tables of plugin-compatibility.md.
+"""Load every plugin of the ansible package that is a class, and print tables of how each compares.
 
-    python -m benchmarks.plugins.kinds COLLECTIONS --core CORE.json --ours OURS.json \\
-        --write docs/reference/plugin-compatibility.md
+    python -m benchmarks.plugins.kinds COLLECTIONS --core CORE.json --ours OURS.json
 
 COLLECTIONS holds `ansible_collections`. The JSON files are what `observe` wrote for ansible-core and for pyplay.
 """
@@ -59,7 +58,6 @@ REMARKS = {
     "community.general.splunk": TASK_KEYWORDS,
     "community.general.sumologic": TASK_KEYWORDS,
 }
-BEGIN, END = "<!-- kinds: generated -->", "<!-- kinds: end -->"
 OWNERS = {
     "self": ActionBase, "_connection": ConnectionView, "_shell": ShellBase, "_loader": ActionLoader,
     "_play_context": PlayContext, "_task": TaskView, "_templar": PluginTemplar,
@@ -71,7 +69,6 @@ def main() -> None:
     parser.add_argument("collections", type=Path)
     parser.add_argument("--core", type=Path, required=True)
     parser.add_argument("--ours", type=Path, required=True)
-    parser.add_argument("--write", type=Path, required=True)
     options = parser.parse_args()
     collections = Collections([str(options.collections / "ansible_collections")])
     plugins = UserPlugins(Settings(), collections=collections, owns_process=True)
@@ -92,9 +89,7 @@ def main() -> None:
     actions = [
         file for file in files if file.kind == "action" and states[file][0] != "refused" and not is_built_in(file)
     ]
-    tables = "\n".join([*figures(states), "", *names(states), "", *members(actions)])
-    before, rest = options.write.read_text().split(BEGIN)
-    options.write.write_text(f"{before}{BEGIN}\n{tables}\n{END}{rest.split(END)[1]}")
+    print(*figures(states), "", *names(states), "", *members(actions), sep="\n")  # a command
 
 
 def is_built_in(file: PluginFile) -> bool:

@@ -36,7 +36,7 @@ def main() -> None:
     parser.add_argument("--work", type=Path, required=True)
     parser.add_argument("--kind", choices=KINDS, action="append")
     parser.add_argument("--only", default="", help="a regular expression for names")
-    parser.add_argument("--write", type=Path, help="the document whose tables are written anew")
+    parser.add_argument("--write", type=Path, help="a file for the tables, as Markdown")
     parser.add_argument("--once", action="store_true", help="do not ask ansible-core again where outcomes differ")
     parser.add_argument("--again", action="store_true", help="take what ansible-core answered before")
     options = parser.parse_args()
@@ -232,16 +232,9 @@ def _cell(text: str) -> str:
     return f"`{plain[:80]}{'…' if len(plain) > 80 else ''}`"
 
 
-BEGIN, END = "<!-- plugins: generated -->", "<!-- plugins: end -->"
-
-
 def write_document(path: Path, rows: list[dict[str, Any]]) -> None:
-    """Write the tables into the document at `path`, between its marks."""
-    text = path.read_text()
-    before, rest = text.split(BEGIN)
-    _, after = rest.split(END)
-    tables = "\n".join([*figures(rows), "", *differences(rows)])
-    path.write_text(f"{before}{BEGIN}\n{tables}\n{END}{after}")
+    """Write the tables to `path`, as Markdown."""
+    path.write_text("\n".join([*figures(rows), "", *differences(rows), ""]))
 
 
 if __name__ == "__main__":
