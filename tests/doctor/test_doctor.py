@@ -90,7 +90,11 @@ def test_each_difference_is_found(pyplay):
                     - git: {repo: a, dest: "{{ a | union(b) | sort }}", force: true}
                     - block: [include_tasks: more.yml]
                       rescue: [ping: ]
+                    - {apt: {name: "nginx=1.*"}, with_fileglob: ["sites/*/conf"]}
+                    - mount: {path: swap, src: /swap, fstype: swap, state: present}
+                  handlers: [{name: h, include_tasks: guarded.yml}]
                 """,
+            "guarded.yml": "- {block: [ping: ], rescue: [ping: ]}",
         }
     )
     done = pyplay("doctor", "-i", "a,b,c,d,e,f", "site.yml", ANSIBLE_SKIP_TAGS="always")
@@ -101,7 +105,7 @@ def test_each_difference_is_found(pyplay):
 
 def test_the_guide_has_no_difference_that_the_doctor_forgets():
     guide = (Path(__file__).parents[2] / "docs/guides/coming-from-ansible.md").read_text()
-    table = guide.partition("## Differences that can change a host")[2].partition("\n## ")[0]
+    table = guide.partition("## Differences that can change a host")[2].partition("\n##")[0]
     unseen = ("the network fails", "a fact has the name", "a broken inventory source")
     rows = [line for line in table.splitlines() if line.startswith("| ")][1:]
     assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(DIFFERENCES)

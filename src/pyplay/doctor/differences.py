@@ -6,9 +6,12 @@ import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.engine.render import flattened
 from pyplay.graph.preview import loop_variables
+from pyplay.graph.variables import templates_in
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.playbook.builtin import is_builtin
+from pyplay.playbook.model import TaskKind
 from pyplay.source.booleans import read_boolean
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import origin_of
@@ -36,14 +39,21 @@ DIFFERENCES = {
     "prompt": "a prompt without an answer or a default is undefined, not None",
     "git": "`git` without `force` fails on a branch with local commits; ansible-core discards them",
     "raw": "`raw` gets no terminal: stderr stays separate, lines end in LF, and `environment` applies",
+    "fileglob": "wildcards in the directory of a `fileglob` lookup match; ansible-core finds no file",
+    "apt_wildcard": "`apt` keeps an installed version that matches the wildcard; ansible-core takes the newest match",
+    "swap": "`mount` with `path: swap` keeps an entry for each `src`; ansible-core replaces the last one",
+    "handler_rescue": "`rescue` runs in a file that a handler includes; ansible-core fails the host",
 }
 """The differences that can be seen in a project. The guide for those coming from Ansible lists them in this order."""
 UNSEEN = (
     "what only a run shows: the libraries that modules need on hosts, loop items sent ahead when the network fails, "
-    "and a fact that has the name of one of your variables"
+    "a fact that has the name of one of your variables, and the rarer differences that the manual lists"
 )
 SET_FILTERS = frozenset({"union", "intersect", "difference"})
 _CORE_FORKS = 5
+_FILEGLOB_CALL = re.compile(r"""fileglob["']\s*,([^)]*)""")
+_WILD_DIRECTORY = re.compile(r"[*?][^\s,]*/")
+_WILD_VERSION = re.compile(r"\w=[\w.:~+-]*\*")
 
 Found = tuple[str, "Origin | str | None"]
 
@@ -85,8 +95,19 @@ def of_task(play: Play, task: Task, *, rescued: bool) -> Iterator[str]:
         "loop_text": isinstance(task.loop, str) and task.loop.lstrip().startswith("["),
         "git": action == "git" and not read_boolean(task.args.get("force")),
         "raw": action == "raw",
+        "fileglob": any(_WILD_DIRECTORY.search(pattern) for pattern in _fileglob_patterns(task)),
+        "apt_wildcard": action in ("apt", "package") and _WILD_VERSION.search(str([*task.args.values(), task.loop])),
+        "swap": task.resolved_action == "ansible.posix.mount" and "swap" in map(task.args.get, ("path", "name")),
+        "handler_rescue": rescued and task.kind is TaskKind.HANDLER,
     }
     return (name for name, is_met in met.items() if is_met)
+
+
+def _fileglob_patterns(task: Task) -> Iterator[str]:
+    if short_name(task.loop_with or "") == "fileglob":
+        yield from map(str, flattened(task.loop))
+    for template in templates_in([dict(task.args), dict(task.vars), task.loop]):
+        yield from _FILEGLOB_CALL.findall(template)
 
 
 def _may_be_set(keyword: object) -> bool:
