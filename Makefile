@@ -19,7 +19,7 @@ PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster quick test test-short test-long test-parity test-modules test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster quick test test-short test-long test-parity test-modules test-collections test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -57,6 +57,11 @@ test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 test-modules: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
 		lab/with-hosts $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) $(MODULES)
+
+# The integration targets of four collections, or those in TARGETS. With CORE, a Python of pyenv, ansible-core runs them.
+test-collections: $(VENV)/.installed-dev
+	$(if $(PYPLAY_LAB),,LAB_DIR=$(LAB_DIR) lab/lab build)
+	PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) $(BIN)/python -m collection_targets $(if $(CORE),--core "$(CORE)") $(TARGETS)
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev
