@@ -12,7 +12,7 @@ from playset_site import INVENTORY, numbered, read_until
 from pyplay.playset.cleanup import clean_up
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
-from pyplay.playset.rollout.state import Job, Outcome
+from pyplay.playset.rollout.state import Health, Job, Outcome
 from pyplay.playset.rollout.transitions import refresh
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
 
@@ -139,6 +139,26 @@ def test_status_shows_commits_and_notices_changes(site):
     Path("repo").rename("gone")
     assert (status()["status"], status()["sync"]) == ("Complete", "Unknown")
     assert "--no-refresh was given" in site.run("playset status --no-refresh")
+
+
+def test_a_revision_whose_sync_failed_is_not_shown_as_live(site):
+    class FailingJobs:
+        def run(self, playset, member):
+            return Outcome(Health.DEGRADED, "a task failed", final=True)
+
+    def fail(release):
+        site.define(numbered(1, release=release))
+        site.reconcile()
+        with site.open() as project:
+            controller_of(project, FailingJobs()).run(list)
+        return site.status()["app-1"]
+
+    assert fail(1)["live_revision"] is None
+    site.define(numbered(1, release=2))
+    settle(site)
+    good = site.status()["app-1"]["revision"]
+    failed = fail(3)
+    assert failed["live_revision"] == good != failed["revision"]
 
 
 def test_history_is_bounded_and_follows_a_rename(site):

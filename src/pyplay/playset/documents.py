@@ -119,6 +119,7 @@ def history_document(rollout: Rollout, playset: Playset, names: Collection[str])
 
 def _member(member: Member, rollout_status: RolloutStatus, *, paused: bool) -> dict[str, Any]:
     wait = rollout_status.waits.get(member.name)
+    live_revision, live_commit = member.deployed
     return {
         "name": member.name,
         "phase": Phase.WAITING if wait else member.phase,
@@ -127,8 +128,8 @@ def _member(member: Member, rollout_status: RolloutStatus, *, paused: bool) -> d
         "since": timestamp(member.since),
         "revision": member.target.revision,
         "commit": member.target.commit or None,
-        "live_revision": member.live.revision if member.live else None,
-        "live_commit": (member.live.commit or None) if member.live else None,
+        "live_revision": live_revision or None,
+        "live_commit": live_commit or None,
         "override": member.shown_override,
         "orphans": list(member.orphans) if member.is_rolled_back else [],
         "removal": member.removal or None,

@@ -101,6 +101,7 @@ class Member:
         desired: The revision that the playset currently specifies.
         generation: The value of `Rollout.generation` when this revision became the desired one.
         live: The revision that the last sync tried to apply.
+        applied: The revision and commit of the last sync that succeeded. Both are empty if none has.
         synced_at: When the last sync succeeded. None if that sync failed, is still running or must be repeated.
         fallback: The last healthy revision before `desired`, to which a rollback returns.
         phase: The current phase. `reason` explains it, and `since` is when it began.
@@ -127,6 +128,7 @@ class Member:
     desired: Application
     generation: int = 0
     live: Application | None = None
+    applied: tuple[str, str] = ("", "")
     synced_at: float | None = None
     fallback: Application | None = None
     phase: Phase = Phase.WAITING
@@ -186,6 +188,12 @@ class Member:
             and self.live.revision == target.revision
             and set(target.hosts) <= set(self.live.hosts)
         )
+
+    @property
+    def deployed(self) -> tuple[str, str]:
+        """The revision and commit that users see as live. A sync that has failed or is still running does not count."""
+        live = self.live  # it may name a later commit that has the same revision
+        return (live.revision, live.commit) if live and live.revision == self.applied[0] else self.applied
 
     @property
     def is_broken(self) -> bool:

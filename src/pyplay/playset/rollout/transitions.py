@@ -208,7 +208,8 @@ def _after_drift_check(member: Member, outcome: Outcome, now: float) -> Member:
 
 def _after_sync(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
     member = replace(member, synced_at=now, failures=0, stalled=False, not_before=0, hosts=outcome.hosts)
-    member = replace(member, requested=False, orphans=outcome.orphans)
+    applied = (member.live.revision, member.live.commit) if member.live else member.applied
+    member = replace(member, applied=applied, requested=False, orphans=outcome.orphans)
     if playset.health:
         return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=Health.PROGRESSING)
     return member.with_phase(Phase.HEALTHY, outcome.reason, now, health=Health.HEALTHY, checked_at=now)

@@ -222,6 +222,9 @@ def _member(body: Mapping[str, Any]) -> Member:
     values["history"] = tuple(
         Deployment(**entry | {"health": Health(entry["health"])}) for entry in body.get("history", ())
     )
+    # State from 0.2.0 does not say which sync succeeded last. If the latest did not, use the last healthy revision.
+    known = values["live"] if body["synced_at"] is not None else values["fallback"]
+    values["applied"] = tuple(body.get("applied") or ((known.revision, known.commit) if known else ("", "")))
     member = Member(**values)
     # State from 0.1.0 has no history, and begins one with the live revision.
     return member if "history" in body else with_sync(member, member.synced_at or member.since)
