@@ -192,7 +192,9 @@ class StateReader:
             # that only has to be unmounted. The task then has the last word.
             module, args = short_name(deciding.module), self.ledger.arguments(deciding.arguments)
             is_line = names == ["content"] and key.kind == "part" and module == "lineinfile"
-            if is_line or (len(calls) == 1 and args is not None and not is_observed(module, args)):
+            # A call for recorded ids has no say: it never makes another resource in place of one that is gone.
+            decides = len(calls) == 1 and args is not None and IDS not in args and not is_observed(module, args)
+            if is_line or decides:
                 probe = await self._probe_once(connect, deciding, probes)
                 if not isinstance(probe, str) and key.id in probe and not probe[key.id].changes:
                     answer.observed[key] = entry.attributes
