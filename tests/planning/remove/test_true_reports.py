@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import tarfile
 
+import pytest
+
 
 def write(pyplay, *tasks, name="site.yml"):
     pyplay.write({name: json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
@@ -21,6 +23,7 @@ def line(**options):
     return {"lineinfile": {"path": "config", **options}}
 
 
+@pytest.mark.long
 def test_a_prune_shows_the_text_of_a_line_and_the_rendered_name_of_its_task(pyplay):
     pyplay.write({"config": ""})
     apply(pyplay, line(line="allow {{ 'ann' }}") | {"name": "Allow {{ 'one' }} client"})
@@ -28,6 +31,7 @@ def test_a_prune_shows_the_text_of_a_line_and_the_rendered_name_of_its_task(pypl
     assert ("-allow ann" in shown, "[Allow one client]" in shown) == (True, True), shown
 
 
+@pytest.mark.long
 def test_two_playbooks_that_fight_over_a_line_are_named(pyplay):
     pyplay.write({"config": "Port 22\n"})
     apply(pyplay, line(regexp="^Port", line="Port 1"), name="other.yml")
@@ -35,6 +39,7 @@ def test_two_playbooks_that_fight_over_a_line_are_named(pyplay):
     assert "other.yml and site.yml last wrote different content" in pyplay("drift").out
 
 
+@pytest.mark.long
 def test_a_line_that_one_task_removes_and_the_next_adds_is_no_drift(pyplay):
     pyplay.write({"config": "Port 22\n"})
     apply(pyplay, line(regexp="^Port", state="absent"), line(line="Port 1"))
@@ -48,6 +53,7 @@ def test_a_line_that_one_task_removes_and_the_next_adds_is_no_drift(pyplay):
     assert pyplay("drift").code == 2
 
 
+@pytest.mark.long
 def test_the_files_that_only_a_replaced_archive_had_are_pruned(pyplay):
     for release, names in enumerate((("same", "retired"), ("same", "new"))):
         pyplay.write({f"{release}/app/{name}": name for name in names} | {"host/.keep": ""})
@@ -67,6 +73,13 @@ def test_an_undo_that_leaves_a_change_fails_and_the_plan_has_said_so(pyplay):
     assert "cannot be undone" in apply(pyplay, {"copy": {"dest": "large", "content": "small"}})
     done = pyplay("undo", "last", "--auto-approve")
     assert (done.code, "it leaves 1 resource changed" in done.out) == (2, True), done
+
+
+def test_an_apply_does_not_count_what_is_only_reported_as_changed(pyplay):
+    pyplay.write({"same": "x"})
+    dry = {"copy": {"dest": "dry", "content": "x"}, "check_mode": True}
+    loud = {"copy": {"dest": "same", "content": "x"}, "changed_when": True}
+    assert "Applied: no changes; 1 action." in apply(pyplay, dry, loud, {"command": "true"})
 
 
 def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):

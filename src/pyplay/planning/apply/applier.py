@@ -167,7 +167,7 @@ class Applier(Observer):
                 self.successors[result.host] += sum(each.change is Change.CREATE for each in new)
             self.failed_actions += _is_failed_trigger(task, step)
             if step.replacement is None:
-                self.actions += step.verdict is Verdict.ACTION or _is_failed_trigger(task, step)
+                self.actions += _has_acted(task, result, step) or _is_failed_trigger(task, step)
             elif step.replacement.removes_first:
                 self.actions += step.replacement.actions
             ran = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
@@ -229,6 +229,14 @@ class Applier(Observer):
                 if done[task] < 0 and step.is_work:
                     remaining.append(step)
         return remaining
+
+
+def _has_acted(task: Task, result: TaskResult, step: Step) -> bool:
+    """Whether `step` is an action that its host has carried out. Check mode and `changed_when` only report a change."""
+    if step.verdict is not Verdict.ACTION or result.check_mode:
+        return False
+    is_declared = task.changed_when and step.address == task.address and traits_of(task.resolved_action).may_manage
+    return not is_declared or any(call.changed for call in step.calls)
 
 
 def _is_failed_trigger(task: Task, step: Step) -> bool:
