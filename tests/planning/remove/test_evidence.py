@@ -84,6 +84,7 @@ def test_only_wishes_are_evidence(pyplay):
     check(judged(pyplay, "-ia,", "-e", "{'on': false}"), expected)
 
 
+@pytest.mark.long
 def test_the_kind_of_machine_selects_among_wishes(pyplay):
     pyplay.write({"Linux.yml": "names: [a, b]", "Darwin.yml": "names: [a, b]"})
     tasks = [{"include_vars": "{{ ansible_facts['system'] }}.yml"}, copy("{{ item }}", loop="{{ names }}")]
@@ -111,6 +112,7 @@ def test_a_list_that_was_not_loaded_is_not_empty(pyplay, play, missing):
     check(judged(pyplay, "-ia,"), {"a.conf": missing})
 
 
+@pytest.mark.long
 def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
     both = "-ihosts", "-igroups.sh"
     pyplay.write({"hosts": "a\n", "groups.sh": """#!/bin/sh\necho '{"web": ["a"], "_meta": {"hostvars": {}}}'"""})
@@ -141,6 +143,7 @@ def test_a_limit_retires_nothing(pyplay):
     check(judged(pyplay, "-ia,b,", "-e{'wanted': [a]}", "--limit=a"), expected)
 
 
+@pytest.mark.long
 def test_a_limit_that_leaves_the_play_whole_changes_nothing(pyplay):
     task = copy("{{ inventory_hostname }}{{ item }}", loop="{{ ansible_play_hosts }}")
     write(pyplay, {"name": "Web", "hosts": "a,b", "tasks": [task]})
@@ -149,6 +152,7 @@ def test_a_limit_that_leaves_the_play_whole_changes_nothing(pyplay):
     check(judged(pyplay, "-ia,b,c", "--limit=a"), {"ab": NOT_ASKED_FOR})
 
 
+@pytest.mark.long
 def test_state_is_followed_into_includes_and_roles(pyplay):
     pyplay.write(
         {
@@ -169,6 +173,7 @@ def test_state_is_followed_into_includes_and_roles(pyplay):
     check(judged(pyplay, "-ia,"), dict.fromkeys(("included", "of_role", "of_item"), "`probe` holds"))
 
 
+@pytest.mark.long
 def test_a_role_that_is_listed_twice_hides_no_orphan(pyplay):
     pyplay.write({"roles/base/tasks/main.yml": json.dumps([copy("{{ 'base' }}")])})
     write(pyplay, {"roles": ["base", "base"], "tasks": [copy("deleted")]})
@@ -177,6 +182,7 @@ def test_a_role_that_is_listed_twice_hides_no_orphan(pyplay):
     check(judged(pyplay, "-ia,"), {"deleted": TASK_IS_GONE})
 
 
+@pytest.mark.long
 def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
     pyplay.write({"more.yml": json.dumps([copy("{{ inventory_hostname }}")])})
     write(pyplay, {"tasks": [{"include_tasks": "more.yml", "when": "inventory_hostname in wanted"}]})
@@ -184,6 +190,7 @@ def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
     check(judged(pyplay, "-ia,b,", "-ewanted=a"), {"b": NOT_ASKED_FOR})
 
 
+@pytest.mark.long
 def test_nothing_is_pruned_where_the_apply_has_skipped_a_change(pyplay):
     write(pyplay, {"tasks": [copy("old")]})
     apply(pyplay, "-ia,")

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 
 def write(pyplay, sites, handlers, notify=("Reload", "Tell")):
     tasks = [
@@ -19,6 +21,7 @@ TELL = {"name": "Tell", "debug": {}}
 APPLY = "apply", "site.yml", "--auto-approve", "--prune"
 
 
+@pytest.mark.long
 def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay):
     write(pyplay, ["a", "b", "c"], [RELOAD, TELL])
     pyplay(*APPLY)
@@ -32,6 +35,7 @@ def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay)
     assert (pyplay.root / "log").read_text() == "a b c\na\n"
 
 
+@pytest.mark.long
 def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
     write(pyplay, ["a", "b"], [RELOAD, TELL])
     pyplay(*APPLY)

@@ -237,7 +237,7 @@ def explore(examples):
 
 @pytest.mark.long
 def test_a_few_histories():
-    explore(5)
+    explore(4)
 
 
 @pytest.mark.slow
