@@ -35,9 +35,10 @@ _NAMING_OPTIONS = frozenset({
     "regexp", "repo", "rule", "search_string", "section", "service", "source", "state", "unit", "user",
 })  # fmt: skip
 """The options that say which resources a task manages, as opposed to what they hold."""
+UNDECIDED = "it is undecided until the apply"
 _UNFINISHED = {
     Verdict.FAILURE: "it failed, and that was ignored or rescued",
-    Verdict.UNDECIDED: "it is undecided until the apply",
+    Verdict.UNDECIDED: UNDECIDED,
     Verdict.CONTINGENT: "it runs only after a failure",
 }
 _NOT_REACHED = "it was not reached"

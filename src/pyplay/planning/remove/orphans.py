@@ -198,14 +198,22 @@ class ScopeView:
 
     def gap(self, entry: Entry, claim: Claim) -> str:
         """Return what is missing about the open task that is most likely that of `claim`, or "" if none may be."""
+        if (suspect := self._likeliest(entry, claim)) is None:
+            return ""
+        is_other, name, gap = suspect
+        return f"the task '{name}' may {'manage' if is_other else 'still want'} it; {gap}"
+
+    def undecided_task(self, entry: Entry, claim: Claim) -> str | None:
+        """Return the name of the open task that is most likely that of `claim`, if the plan leaves it undecided."""
+        _, name, gap = self._likeliest(entry, claim) or (False, "", "")
+        return name if gap == open_tasks.UNDECIDED else None
+
+    def _likeliest(self, entry: Entry, claim: Claim) -> _Suspect | None:
         suspects = self._suspects_for(claim)
         candidates = suspects.matching(entry.key.identity)
         if entry.key.scope != claim.machine and "name" in (attributes := entry.attributes or {}):
             candidates |= suspects.matching(str(attributes["name"]))  # a cloud's id does not contain the name
-        if not candidates:
-            return ""
-        is_other, name, gap = min(candidates)
-        return f"the task '{name}' may {'manage' if is_other else 'still want'} it; {gap}"
+        return min(candidates, default=None)
 
     def _is_managed_elsewhere(self, entry: Entry, claim: Claim) -> bool:
         if (key := (entry.key, claim.stack, claim.host)) not in self._protected_elsewhere:

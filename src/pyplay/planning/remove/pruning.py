@@ -119,7 +119,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     if restricting_option(project) or plan.undecided_plays or not plan.is_complete:
         reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
         return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ()), []
-    removals, unproven = list[Removal](), list[Removal]()
+    removals, unproven, undecided = list[Removal](), list[Removal](), set[str]()
     coverage, users = PlanCoverage(remover, plan, basis.stack, trace), _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries, decided = ledger.entries(scope).values(), list[Removal]()
@@ -127,9 +127,14 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         if view.has_ended_claims():
             decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
         removals += with_revocations(remover, view, entries, [_with_evidence(view, each) for each in decided])
-        unproven += _unproven(view, entries) if prunes else ()
+        for kept in _unproven(view, entries) if prunes else ():
+            if (name := view.undecided_task(kept.entry, kept.claim)) is None:
+                unproven.append(kept)
+            else:  # the apply may well change it, so the plan must not call it an orphan that is kept
+                undecided.add(name)
     removals = remover.spare_shared(removals, plan, basis.machines)
-    notes = stack_notes(project, ledger, basis.stack, removals) if prunes else ()
+    notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
+    notes += stack_notes(project, ledger, basis.stack, removals) if prunes else ()
     return Orphans(removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes)), unproven
 
 
