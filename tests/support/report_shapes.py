@@ -38,8 +38,10 @@ from pyplay.planning.remove.removal_calls import RemovalCall, _arguments_for
 from pyplay.planning.remove.replacements.choosing import choose_replacements
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.runs import RunUndo
+from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.planned_graph import orphans_of
+from pyplay.variables.store import Store
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -115,7 +117,13 @@ def plan_and_prune(ledger: SqlLedger, steps: Sequence[Step]) -> int:
     """Do what a plan with --prune does with `steps`, and return the bytes that it would save or send."""
     entries, plan = ledger.entries("h"), Plan(hosts={"h": HostPlan(steps=tuple(steps))})
     plan, _ = compare_with_ledger(plan, ledger, ())
-    view = ScopeView(PlanCoverage(plan=plan, stack="s", covers=bool, idle=lambda _: ()), "h", ["h"], entries.values())
+    project = SimpleNamespace(
+        loader=SimpleNamespace(tasks={}, plays={}, roles={}),  # the recorded tasks were deleted
+        inventory=SimpleNamespace(parsed={}),
+        options=SimpleNamespace(limit=None),
+    )
+    remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, covers=bool, is_limited=False))
+    view = ScopeView(PlanCoverage(remover, plan, "s", Trace(Store())), "h", ["h"], entries.values())
     removals = decide(entries.values(), view.ends, view.wanted, rules, with_data=False)
     keep_shared(removals, ["h", "alias"], ledger.entries, plan)
     in_reverse(removals, [("a", "b"), ("b", "a")])

@@ -53,5 +53,7 @@ def missing_sources(project: Project, ledger: Ledger, digest: str) -> str:
     for source, was_read in project.inventory.parsed.items():
         if not was_read:
             return f"the inventory source {os.path.basename(source)} could not be read"  # noqa: PTH119  # plain text
+    if not digest:
+        return ""
     missing = sorted(set(ledger.document(SOURCES, digest).body or ()).difference(sources_of(project)))
     return f"it was applied with the inventory source {missing[0]}, which is not in use" if missing else ""
