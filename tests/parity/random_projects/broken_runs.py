@@ -94,7 +94,9 @@ class Tracing:
     """Rewrites a project for one kind of break. `tracers` are the tasks that append to the traces, by name."""
 
     def __init__(self, original: Project, kind: str) -> None:
-        self._kind, self._numbers, self.tracers = kind, count(), {}
+        self._numbers, self.tracers = count(), {}
+        # Under any_errors_fatal, a host that is lost makes the others fail.
+        self._fails = kind == "failure" or (kind == "lost connection" and "any_errors_fatal" in str(original.files))
         # If one host falls behind, the others rightly see that. A signal stops all hosts alike.
         self._is_shared = kind == "signal" and original.ordered
         files = {path: self._value(content) for path, content in original.files.items()}
@@ -106,7 +108,7 @@ class Tracing:
         files["hosts.yml"]["all"]["hosts"].pop("down", None)
         files |= {f"{name}.yml": self._tasks([{"debug": None}]) for name in ("nope", "inc_a", "inc_b", "inc_c")}
         words = " \0".join(original.arguments)
-        left_out = "--check|--start-at-task \0[^\0]*" + ("|--force-handlers" if kind == "failure" else "")
+        left_out = "--check|--start-at-task \0[^\0]*" + ("|--force-handlers" if self._fails else "")
         arguments = [word.strip() for word in re.sub(left_out, "", words).split("\0")]
         self.project = Project(files, [*filter(None, arguments)])
 
@@ -121,7 +123,7 @@ class Tracing:
             return value
         dropped = {"no_log", "ignore_unreachable", "rolespec_validate", "with_flattened"}
         dropped |= set() if self._is_shared else {"run_once", "delegate_to", "delegate_facts", "public"}
-        dropped |= {"force_handlers"} if self._kind == "failure" else set()
+        dropped |= {"force_handlers"} if self._fails else set()
         kept = {key: self._value(member) for key, member in value.items() if key not in dropped}
         return kept | ({"delegate_to": "a"} if "delegate_to" in kept else {})
 
@@ -149,7 +151,7 @@ class Tracing:
 
     def _block(self, block):
         block = self._sections(block)
-        if self._kind == "failure":  # a rescue would swallow the break, and `always` would run twice
+        if self._fails:  # a rescue would swallow the break, and `always` would run twice
             tasks = [*block["block"], *block.pop("always", ())]
             block.pop("rescue", None)
             return block | {"block": tasks, "always": [self._tracer({"name": "cleanup"})]}
