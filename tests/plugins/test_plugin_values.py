@@ -123,6 +123,7 @@ def test_redirects_and_loaders_resolve_names_as_tasks_do(pyplay):
                 plugin_routing:
                   filter: {joined: {redirect: ansible.builtin.path_join}, loud: {redirect: ansible.builtin.upper}}
                   test: {like: {redirect: ansible.builtin.match}}
+                  action: {say: {redirect: ansible.builtin.debug}}
                   lookup: {each: {redirect: ansible.builtin.items}}
                   modules: {old: {redirect: acme.tools.new}, pong: {redirect: ansible.builtin.ping}}
                 """,
@@ -142,7 +143,7 @@ def test_redirects_and_loaders_resolve_names_as_tasks_do(pyplay):
         - debug: {msg: "{{ ['a', 'b'] | acme.tools.joined | acme.tools.loud }} {{ 'abc' is acme.tools.like('a.c') }}"}
         - debug: {msg: "{{ query('acme.tools.each', [1, 2]) }} {{ 'x' | through('acme.tools.loud') }}"}
         - debug: {msg: "{{ ['acme.tools.old', 'acme.tools.pong', 'package', 'sysctl', 'nope'] | map('resolved') | join(' ') }}"}
-        - debug: {msg: "{{ 'package' | resolved(collection_list=['acme.tools']) }}"}
+        - acme.tools.say: {msg: "{{ 'package' | resolved(collection_list=['acme.tools']) }}"}
         """
     assert messages(pyplay.play(tasks)) == [
         "A/B True",

@@ -352,6 +352,8 @@ class ModuleSearch:
             return builtin_file
         resolved = self.collections.resolve("modules", name)
         action = self._collection_action(name, resolved)
+        if resolved is None and action and is_builtin(action.name):
+            resolved = action  # only the action is redirected
         if resolved is None:
             return ModuleFile(name, action.path, builtin=False, action=action) if action else None
         if not resolved.path:
