@@ -94,8 +94,8 @@ def test_every_magic_variable_has_its_row() -> None:
 
 def test_version_directories_and_search_path(world: Any) -> None:
     ready(world)
-    assert world.render("{{ ansible_version.full is version('2.21', '>=') if false else ansible_version.minor }}") == 21
-    assert world.render("{{ ansible_version.string }}").startswith("2.21.")
+    assert world.render("{{ ansible_version.full is version('2.21', '>=') if false else ansible_version.minor }}") == 22
+    assert world.render("{{ ansible_version.string }}").startswith("2.22.")
     assert world.render("{{ playbook_dir }}") == world.basedir
     assert world.render("{{ ansible_search_path }}") == [
         "/roles/top",
