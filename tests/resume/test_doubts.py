@@ -58,6 +58,21 @@ def test_a_single_item_may_be_declared_done(linked):
     assert linked.log() == {"a": ["3"]}
 
 
+def test_a_host_that_is_lost_in_a_rescue_goes_on_there(linked):
+    rescue = [say("first"), {"name": "second", "shell": CUT}, say("third")]
+    linked.lose({"block": [{"fail": {}}], "rescue": rescue})
+    assert "the outcome of 'second' is unknown" in linked.refusal()
+    linked.resume("--done", "a")
+    assert linked.log() == {"a": ["third"]}
+
+
+def test_a_task_in_doubt_is_named_although_the_host_goes_back_to_its_failure(linked):
+    linked.lose({"block": [{"fail": {}}], "always": [{"name": "tidy", "shell": CUT}]})
+    listed = linked.refusal()
+    assert "the outcome of 'tidy' is unknown" in listed
+    assert "failed at 'fail', and then `rescue` or `always`" in listed
+
+
 def test_a_doubt_outlives_a_resume_that_cannot_connect(linked):
     linked.lose({"name": "migrate", "shell": CUT})
     (linked.root / "state/down-a").touch()

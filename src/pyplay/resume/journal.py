@@ -43,6 +43,7 @@ class Entry:
         batch: The number of the host's batch within the run.
         is_guarded: Whether a `rescue` would handle a failure of the task.
         is_recovering: Whether the task is part of a `rescue`, or of an `always` after a failure.
+        is_failing: Whether it is part of such an `always`, after which the failure goes on.
         outcome: None until the task has ended. Then its result, or only (changed, skipped, notify) if later tasks
             depend on nothing else.
         ended: When the task ended, or else when it was sent.
@@ -53,12 +54,13 @@ class Entry:
     """
 
     __slots__ = (
-        "answered", "batch", "doubt", "ended", "has_failed", "is_guarded", "is_recovering", "loop", "outcome", "task",
+        "answered", "batch", "doubt", "ended", "has_failed", "is_failing", "is_guarded", "is_recovering", "loop",
+        "outcome", "task",
     )  # fmt: skip
 
-    def __init__(self, task: Task, batch: int, flags: tuple[bool, bool]) -> None:
+    def __init__(self, task: Task, batch: int, flags: tuple[bool, bool, bool]) -> None:
         self.task, self.batch, self.has_failed, self.ended = task, batch, False, time.time()
-        self.is_guarded, self.is_recovering = flags
+        self.is_guarded, self.is_recovering, self.is_failing = flags
         self.outcome: TaskResult | tuple[bool, bool, tuple[str, ...]] | None = None
         self.loop: LoopProgress | None = None
         self.answered: set[int] | None = None
@@ -226,7 +228,7 @@ class Journal:
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Add an entry for each host."""
-        last_state, flags = None, (False, False)
+        last_state, flags = None, (False, False, False)
         for host in [host for work in rounds for host in work.hosts]:
             state = iterator.state(host)
             if state is not last_state:  # most hosts share one state
@@ -353,9 +355,10 @@ class Journal:
         return [(host, entry.task) for (host, _), entry in self._open.items() if entry.doubt]
 
 
-def _flags_of(state: HostState) -> tuple[bool, bool]:
-    """Return `is_guarded` and `is_recovering` for an entry."""
-    return state.guarded, any(frame.failed or frame.phase is Phase.RESCUE for frame in state.frames)
+def _flags_of(state: HostState) -> tuple[bool, bool, bool]:
+    """Return `is_guarded`, `is_recovering` and `is_failing` for an entry."""
+    is_failing = any(frame.failed for frame in state.frames)
+    return state.guarded, is_failing or any(frame.phase is Phase.RESCUE for frame in state.frames), is_failing
 
 
 def _is_needed_whole(result: TaskResult) -> bool:

@@ -146,7 +146,9 @@ class _Maker:
         entries = self._journal.entries.get(host, ())
         kept = list(entries)
         has_recovered = False
-        if not upcoming or self._is_failing(host):
+        # A host that has failed goes back to its first failure. One that was only cut off may be in a `rescue`.
+        is_cut_off = bool(kept) and _is_unreachable(kept[-1].outcome)
+        if kept[-1].is_failing if is_cut_off else not upcoming or self._is_failing(host):
             while kept and kept[-1].is_recovering:
                 has_recovered = True
                 kept.pop()
@@ -159,7 +161,7 @@ class _Maker:
             kept = [entry for entry in kept if entry.task not in cleanup]
             places = [e for e in kept if e in places or (e.has_failed and staged.get(e.task) in units)]
         self._places[host], self._kept[host] = places, [entry for entry in kept if entry not in places]
-        unanswered = [entry for entry in entries if entry.doubt and (entry in places or entry.outcome is None)]
+        unanswered = [entry for entry in entries if entry.doubt and entry not in self._kept[host]]
         uncertainties = [
             f"the outcome of '{entry.task.label}' is unknown" for entry in unanswered if entry not in places
         ]
