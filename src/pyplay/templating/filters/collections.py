@@ -42,7 +42,7 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
             message = f"an item is missing {key_name!r} or {value_name!r}: {short_repr(item)}"
             raise FilterError(message, help="set their names with key_name and value_name") from None
         if isinstance(key, (list, dict)):
-            raise FilterError(f"{short_repr(key)} cannot be a key")
+            raise FilterError(f"{short_repr(item[key_name])} cannot be a key")
         result[key] = member
     return result
 
