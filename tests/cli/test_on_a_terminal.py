@@ -38,7 +38,7 @@ QUESTIONS = """
     - {name: who, prompt: Which user, private: false, default: bob}
     - {name: secret, prompt: Password, confirm: true}
     - {name: hashed, prompt: Hash of, encrypt: sha512_crypt, salt: abcdefgh}
-    - {name: braces, prompt: Braces, private: false, unsafe: true}
+    - {name: braces, prompt: Braces, private: false, unsafe: true, private: false}
   tasks:
     - ansible.builtin.debug: {msg: "{{ who }}, {{ secret | length }}, {{ hashed }}, {{ braces }}"}
 """

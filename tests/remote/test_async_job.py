@@ -51,3 +51,8 @@ def test_the_outcome_of_a_job(ended: int, out: str, err: str, expected: dict[str
     found = outcome(ended, out, err)
     silent = {"module_stdout": out, "module_stderr": err, "msg": found.get("msg")} if "failed" in expected else {}
     assert found == {**silent, **expected}
+
+
+def test_the_status_file_gets_no_secret_that_the_result_lacks() -> None:
+    result = outcome(0, '{"msg": "the shown-one", "_secrets": ["shown-one", "hidden-one"]}', "")
+    assert result["_secrets"] == ["shown-one"]

@@ -204,7 +204,7 @@ class PlayRun:
                 if (answer := self.context.observer.prompt(self.play, prompt, ask)) is None:
                     self.context.reporter.warn(prompts.unanswered_warning(prompt))
                 else:
-                    values[name] = answer
+                    values[name] = prompts.with_privacy(answer, prompt, renderer)
         if values:
             self.context.recorder.write("", "prompts", values)
 

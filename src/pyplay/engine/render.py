@@ -12,6 +12,7 @@ from pyplay.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.playbook.model import TaskKind
 from pyplay.source.text import Trusted, origin_of
+from pyplay.source.vault import Secret
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 
@@ -36,6 +37,10 @@ class Renderer:
         if raw is None or isinstance(raw, (bool, int, float)) or (isinstance(raw, str) and not is_template(raw)):
             return raw
         return self._variables.templar(host, self._play, task).resolve(raw)
+
+    def keep_secret(self, text: str) -> None:
+        """Mask `text` in all output from now on."""
+        self._variables.templar(None, self._play, None).resolve(Secret(text, literal=True))  # using it is enough
 
     def reads_data(self, raws: Iterable[Any], host: str | None, task: Task | None = None) -> bool:
         """Whether rendering `raws` reads a fact or task result of `host`.

@@ -141,6 +141,11 @@ def outcome(wait_status, out, err):
             result["warnings"] = [*(result.get("warnings") or ()), warning]
         if err:
             result.setdefault("stderr", err)
+        secrets = result.pop("_secrets", ())
+        text = json.dumps(result)
+        # The status file stays on the host, so it gets no secret that it does not hold anyway.
+        shown = [secret for secret in secrets if json.dumps(secret)[1:-1] in text]
+        result.update({"_secrets": shown} if shown else {})
         return result
     code = -os.WTERMSIG(wait_status) if os.WIFSIGNALED(wait_status) else os.WEXITSTATUS(wait_status)
     result = {"failed": True, "rc": code, "module_stdout": out, "module_stderr": err}

@@ -44,6 +44,9 @@ MAX_DEPTH = 80
 """The maximum depth of variable references, far below Python's recursion limit."""
 
 _FACT_PREFIX = "ansible_"
+_LOGIN_PASSWORDS = frozenset(
+    f"ansible_{use}{word}" for use in ("", "ssh_", "become_", "sudo_", "su_") for word in ("pass", "password")
+)
 _DEPRECATED_NAMES = {"play_hosts": "play-hosts", "vars": "vars-dictionary"}
 _MAPS = (dict, SourceMap)
 _LISTS = (list, SourceList)
@@ -286,6 +289,8 @@ class Templar:
             return VarsView(self) if name == "vars" else self.environment.function(name)
         kind = raw.__class__
         value = raw if kind in ATOMS else self._render_variable(name, raw)
+        if name in _LOGIN_PASSWORDS and isinstance(value, str):
+            self.environment.secrets.add(value)
         if self.environment.secrets.expects_short:
             self._track_short_variable(name, raw, value)
         return value

@@ -71,6 +71,8 @@ async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | Non
         hidden_note = "" if echo else " (output is hidden)"
         lines += [f"[{call.task.name or 'pause'}]", f"{prompt}{hidden_note}:"]
     result["user_input"] = await call.prompter.pause("\n".join(lines), echo=echo, seconds=seconds) or ""
+    if not echo:
+        call.templar.environment.secrets.add(result["user_input"])
 
 
 def _duration(args: dict[str, Any]) -> tuple[float | None, str]:

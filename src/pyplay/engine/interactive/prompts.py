@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.source.text import Computed, Trusted, mark_trusted, origin_of
+from pyplay.source.booleans import read_boolean
+from pyplay.source.text import Computed, Trusted, mark_trusted, may_be_evaluated, origin_of
+from pyplay.source.vault import Secret
 from pyplay.templating.omit import OMIT
 
 if TYPE_CHECKING:
@@ -54,6 +56,14 @@ def _answer(options: Mapping[str, Any], terminal: Terminal) -> Any:
             terminal.show("the two entries do not match; please try again")
             continue
         return answer if answer or default is None else default
+
+
+def with_privacy(answer: Any, prompt: Mapping[str, Any], renderer: Renderer) -> Any:
+    """Return `answer`, and mask it from now on if the prompt is private. Its type tells the workers to do the same."""
+    if read_boolean(prompt.get("private", True)) is False or prompt.get("encrypt") or not isinstance(answer, str):
+        return answer
+    renderer.keep_secret(answer)
+    return Secret(answer, origin_of(answer)) if may_be_evaluated(answer) else answer
 
 
 def unanswered_warning(prompt: Mapping[str, Any]) -> Diagnostic:
