@@ -10,6 +10,7 @@ from contextlib import suppress
 import pytest
 from hosts import builder, drive, runner, write_module
 
+from pyplay.remote.module_utils.files import is_on
 from pyplay.shipping.result import parse_result
 
 MODULE = "#!/usr/bin/python\nfrom ansible.module_utils.basic import AnsibleModule\n"
@@ -143,3 +144,13 @@ def test_ansible_module_runs_the_hooks_of_its_subclasses(tmp_path):
     result = call("hooks", {}, [tmp_path])
     assert result["steps"] == ["_check_locale", "_set_internal_properties", "_log_invocation", "_set_cwd"]
     assert (result["size"], result["other"]) == (2, {"state": "read"})
+
+
+def test_file_systems_without_selinux_contexts_are_recognized():
+    if not os.path.ismount("/proc"):
+        pytest.skip("needs /proc")
+    assert (is_on("/proc/self", ["nfs", "proc"]), is_on("/proc/self", ["nfs"]), is_on("/", ["proc"])) == (
+        True,
+        False,
+        False,
+    )

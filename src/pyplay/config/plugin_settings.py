@@ -251,7 +251,12 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         "Headers to drop when following a redirect.",
         variable_suffix="unredir_headers",
     ),
-    _url("use_gssapi", SettingKind.BOOL, False, "Authenticate with GSSAPI."),
+    _url(
+        "use_gssapi",
+        SettingKind.BOOL,
+        False,
+        "Authenticate with GSSAPI. That is not supported, so the lookup then fails.",
+    ),
     _url("use_netrc", SettingKind.BOOL, True, "Take user and password from ~/.netrc."),
     *(
         _option(

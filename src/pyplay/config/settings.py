@@ -29,7 +29,7 @@ def _plugins(kind: str) -> tuple[str, ...]:
 
 # Reasons why a setting has no effect.
 _CONNECTION_REUSED = "one connection per host is kept open for the whole run anyway"
-_RUNS_FROM_MEMORY = "modules run from memory, nothing is copied to the host"
+_RUNS_FROM_MEMORY = "modules run from memory, and temporary files are always removed"
 _OWN_STRATEGIES = "pyplay has its own"
 _NEVER_PRINTED = "pyplay never prints this text"
 _NO_COWS = "pyplay does not use cowsay"
@@ -711,7 +711,7 @@ class Settings:
         "Use the same prompt for every become method.",
         env="ANSIBLE_AGNOSTIC_BECOME_PROMPT",
         ini="privilege_escalation.agnostic_become_prompt",
-        no_effect="pyplay recognizes the prompts of every method",
+        no_effect="-K always asks for the BECOME password",
     )
     become_pass: str | None = setting(None, "The become password.", env="ANSIBLE_BECOME_PASS", secret=True)
     sudo_pass: str | None = setting(
@@ -1129,7 +1129,6 @@ class Settings:
         "Colour of included files.",
         env="ANSIBLE_COLOR_INCLUDED",
         ini="colors.included",
-        no_effect=_NEVER_PRINTED,
     )
     cow_selection: str = setting(
         "default",

@@ -329,7 +329,7 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
     _colour("module", "yellow"),
     _colour("plugin", "yellow"),
     _colour("reference", "magenta"),
-    _plugins("doc_fragments", "Search path for documentation fragments.", "only a plugin's own documentation is read"),
+    _plugins("doc_fragments", "Search path for documentation fragments.", "fragments are read only from collections"),
     _row(
         "DOCSITE_ROOT_URL",
         SettingKind.TEXT,

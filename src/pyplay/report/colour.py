@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 PALETTE: Mapping[str, str] = {
     "ok": "0;32", "changed": "0;33", "skip": "0;36", "error": "0;31", "unreachable": "1;31", "warn": "1;35",
     "deprecate": "0;35", "diff-": "0;31", "diff+": "0;32", "diff@": "0;36", "verbose": "0;34", "highlight": "1;37",
+    "included": "0;36",
 }  # fmt: skip
 """The default ANSI colour code for each kind of text."""
 

@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 
 def test_only_changed_settings_are_shown_with_their_source(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[defaults]\nforks = 7\n"})
-    done = pyplay("config", "dump", "--only-changed", ANSIBLE_TIMEOUT="5", ANSIBLE_PIPELINING="1")
+    done = pyplay("config", "dump", "--only-changed", ANSIBLE_TIMEOUT="5", ANSIBLE_NOCOWS="1")
     path = pyplay.root / "ansible.cfg"
     lines = done.out.splitlines()
-    assert lines[0].startswith("ANSIBLE_PIPELINING(env: ANSIBLE_PIPELINING) = True  # no effect: ")
+    assert lines[0].startswith("ANSIBLE_NOCOWS(env: ANSIBLE_NOCOWS) = True  # no effect: ")
     assert lines[1:4] == [
         f"CONFIG_FILE() = {path}",
         f"DEFAULT_FORKS({path}) = 7",

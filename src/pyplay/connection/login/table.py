@@ -141,7 +141,7 @@ _KEYWORD_ROWS = (
     *_no_effect("runs only with PermitLocalCommand", "LocalCommand"),
     # irrelevant to running a program on a host
     *_no_effect("pyplay runs its own command", "RemoteCommand", "SessionType", "StdinNull", "ForkAfterAuthentication"),
-    *_no_effect("a terminal is requested only when sudo needs one", "RequestTTY", "EscapeChar",
+    *_no_effect("`ansible_ssh_use_tty` decides about terminals", "RequestTTY", "EscapeChar",
                 "EnableEscapeCommandline", "ObscureKeystrokeTiming", "ChannelTimeout"),
     *_no_effect("modules have no display", "ForwardX11", "ForwardX11Trusted", "ForwardX11Timeout", "XAuthLocation"),
     *_no_effect("pyplay prints its own messages", "LogLevel", "LogVerbose", "SyslogFacility", "VisualHostKey",

@@ -18,7 +18,7 @@ import time
 
 from pyplay.remote.module_utils import phrases, scratch
 from pyplay.remote.module_utils.modes import ModeError, current_umask, format_mode, parse_mode
-from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
+from pyplay.remote.module_utils.module import ModuleFailed, special_file_systems, with_lacks
 
 CHUNK = 1 << 18
 SMALL_DIGEST = 1 << 13
@@ -171,6 +171,17 @@ def fail(path: str, msg: str, lacks: object = None, **result: object) -> None:
 def selinux_enabled() -> bool:
     """Whether the kernel enforces or logs SELinux labels."""
     return os.path.exists("/sys/fs/selinux/enforce")
+
+
+def is_on(path: str, file_systems: list) -> bool:
+    """Whether the type of the file system that holds `path` contains one of these names, as nfs4 contains `nfs`."""
+    place, kind, longest = os.path.realpath(path) + "/", "", -1
+    with open("/proc/mounts", encoding="utf-8", errors="surrogateescape") as mounts:
+        for _, mount, name in (line.split()[:3] for line in mounts):
+            top = mount.replace("\\040", " ").rstrip("/") + "/"
+            if place.startswith(top) and len(top) >= longest:
+                kind, longest = name, len(top)
+    return any(name in kind for name in file_systems)
 
 
 def read_context(path: str) -> object:
@@ -560,7 +571,7 @@ def _apply_context(path: str, context: tuple, changes: Changes, check: bool, dis
             part = policy[index] if policy and index < len(policy) else None  # noqa: PLW2901
         if part and index < len(want):
             want[index] = part
-    if want != current:
+    if want != current and not is_on(display_path, special_file_systems):
         changes.add("secontext", current, want)
         if not check:
             text = ":".join(want).encode()

@@ -40,6 +40,8 @@ HALT = 93
 
 The Runner, the module's parent process, then skips the calls queued behind it.
 """
+special_file_systems = []
+"""The types of file systems on which the running call sets no SELinux contexts, because their mount decides those."""
 # Imported through a string, so that the package is not sent to the host with ordinary calls.
 _EXAMINERS = "pyplay.remote.module_utils.examining."
 
@@ -267,6 +269,7 @@ def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
         return finish(module, None, spec, raw_args)
     _log_call(module)
     scratch.begin(raw_args)
+    special_file_systems[:] = raw_args.get("_ansible_selinux_special_fs") or ()
     try:
         return _run(run, module)
     finally:
