@@ -9,10 +9,13 @@ import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from waiting import wait_until
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
 
 RECAP = re.compile(r"^(?P<host>\S+)\s+: (?P<counts>ok=.*)$", re.MULTILINE)
 
@@ -50,6 +53,18 @@ class Lab:
     def exec(self, host: str, script: str, *, check: bool = False) -> str:
         """Run a shell script as root inside a host, without SSH."""
         return self("exec", host, "--", "sh", "-c", script, check=check)
+
+    def bring(self, host: str, packages: Sequence[str]) -> None:
+        """Unpack the programs of Debian packages on a host. Skips the test if they are unavailable."""
+        place = self.directory / "packages"
+        place.mkdir()
+        got = subprocess.run(["apt-get", "download", *packages], cwd=place, capture_output=True, check=False)
+        if got.returncode != 0:
+            pytest.skip(f"no {' '.join(packages)} to be had here")
+        unpack = ["tar", "-C", "/", "-x", "--keep-directory-symlink", "--exclude", "./usr/share/doc"]  # /bin is a link
+        for package in place.glob("*.deb"):
+            packed = subprocess.run(["dpkg-deb", "--fsys-tarfile", package], capture_output=True, check=True).stdout
+            subprocess.run([self.command, "exec", host, "--", *unpack], input=packed, check=True)
 
     def wait_for_process(self, host: str, command: str) -> None:
         """Wait until a process on `host` has a command line that ends with `command`."""

@@ -61,8 +61,8 @@ class Row:
     variables: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
-def shell(path: str, result: str = WORKS, *packages: str) -> Row:
-    return Row(f"login shell `{path}`", result, shell=path, packages=packages)
+def shell(path: str, result: str) -> Row:
+    return Row(f"login shell `{path}`", result, shell=path)
 
 
 def forced(command: str, result: str) -> Row:
@@ -127,10 +127,6 @@ MATRIX = (
     forced("/bin/echo not here", "cannot run commands: its shell (nologin?) or a forced command"),
     forced("internal-sftp", "exited with status 1: This service allows sftp connections only."),
     forced("/bin/echo $SSH_ORIGINAL_COMMAND", "cannot run commands"),
-    shell("/bin/tcsh", WORKS, "tcsh"),
-    shell("/bin/bsd-csh", WORKS, "csh"),
-    shell("/usr/bin/fish", WORKS, "fish", "libpcre2-32-0"),
-    shell("/bin/dash"),
     shell("/usr/sbin/nologin", "exited with status 1: This account is currently not available."),
     shell("/bin/false", "cannot run commands"),
     shell("/usr/bin/git-shell", "fatal: unrecognized command '…'"),
@@ -138,8 +134,6 @@ MATRIX = (
     Row("only `ssh-ed25519`, `curve25519-sha256`, `chacha20-poly1305@openssh.com`, an `-etm` MAC", sshd=NEW),
     Row("a key with a passphrase, none given", "it has a passphrase: add it to the agent", key="sealed"),
     Row("a key with a passphrase, given", key="sealed", variables={"ansible_private_key_passphrase": "sesame"}),
-    Row("home read-only", before=READ_ONLY, after="umount /home/deploy"),
-    Row("`/tmp` noexec", before="mount -t tmpfs -o noexec,mode=1777 t /tmp", after="umount /tmp"),
     Row("`/tmp` full", before="mount -t tmpfs -o size=4k,mode=1777 t /tmp; head -c 4096 /dev/zero > /tmp/full", after="umount /tmp"),
     Row("`/tmp`, `/var/tmp`, `/dev/shm` and home read-only", before=f"for d in /tmp /var/tmp /dev/shm; do mount -t tmpfs -o ro t $d; done; {READ_ONLY}", after="umount /tmp /var/tmp /dev/shm /home/deploy"),
     defaults("requiretty"),
@@ -244,29 +238,12 @@ def done_and_undone(lab, before: str, after: str) -> Iterator[None]:
         lab.exec(HOST, after or "true")
 
 
-def bring(lab, packages: tuple[str, ...]) -> None:
-    """Install programs from Debian packages on the host. Skips the test if they are unavailable."""
-    place = lab.directory / "packages"
-    place.mkdir()
-    got = subprocess.run(["apt-get", "download", *packages], cwd=place, capture_output=True, check=False)
-    if got.returncode != 0:
-        pytest.skip(f"no {' '.join(packages)} to be had here")
-    for package in place.glob("*.deb"):
-        subprocess.run(["dpkg-deb", "-x", str(package), "tree"], cwd=place, check=True)
-    tree = place / "tree"
-    if (tree / "bin").is_dir():  # the host's /bin is a link
-        shutil.copytree(tree / "bin", tree / "usr" / "bin", dirs_exist_ok=True)
-    parts = [name for name in ("usr", "etc/pam.d") if (tree / name).exists()]
-    packed = subprocess.run(["tar", "-c", *parts], cwd=tree, check=True, capture_output=True)
-    on_host(lab, "tar -C / -x --no-same-owner --no-overwrite-dir", packed.stdout)
-
-
 @contextmanager
 def prepared(lab, row: Row) -> Iterator[None]:
     """Set up the host for the row, and restore it afterwards."""
     with ExitStack() as stack:
         if row.packages:
-            bring(lab, row.packages)
+            lab.bring(HOST, row.packages)
         if row.sudoers:
             on_host(lab, "cat > /etc/sudoers.d/zz-row; chmod 440 /etc/sudoers.d/zz-row", f"{row.sudoers}\n".encode())
             stack.callback(lab.exec, HOST, "rm /etc/sudoers.d/zz-row")

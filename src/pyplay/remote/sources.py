@@ -84,10 +84,38 @@ FATAL_STATUS = 129
 def begin(parts):
     """Run the Runner from the parts sent with this file. Fatal errors go to standard error."""
     try:
+        if sys.getfilesystemencoding() != "utf-8":
+            restart_in_utf8(parts)
         serve(parts)
     except OSError as error:  # the host has no process, memory or file descriptor left
         sys.stderr.write("%s\n" % error)
         sys.exit(FATAL_STATUS)
+
+
+def restart_in_utf8(parts):
+    """Start again under a UTF-8 locale, if the host has one. Python 3.6 ignores `-X utf8`.
+
+    The new process puts LC_ALL back, so that tasks still see the user's locale.
+    """
+    import _locale  # noqa: PLC0415
+    import os  # noqa: PLC0415
+    import zlib  # noqa: PLC0415
+
+    for name in ("C.UTF-8", "en_US.UTF-8") if sys.version_info < (3, 7) and "old" not in globals() else ():
+        try:
+            _locale.setlocale(_locale.LC_CTYPE, name)
+        except _locale.Error:
+            continue
+        fd, end = os.pipe()
+        os.write(end, zlib.compress(marshal.dumps((globals()["s"], parts, os.getenv("LC_ALL")))))
+        os.set_inheritable(fd, True)  # noqa: FBT003  # the library's signature
+        program = (
+            "import os,zlib,marshal;s,PARTS,old=marshal.loads(zlib.decompress(os.read(%d,65536)));os.close(%d);"
+            "os.environ.update(LC_ALL=old)if old else os.environ.pop('LC_ALL');exec(s)" % (fd, fd)
+        )
+        os.execve(
+            sys.executable, [sys.executable, "-I", "-S", "-c", program, sys.argv[1]], dict(os.environ, LC_ALL=name)
+        )
 
 
 def serve(parts):

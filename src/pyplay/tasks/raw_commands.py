@@ -40,10 +40,11 @@ _OUTER = (
 )
 # On a terminal, a lost connection hangs up the outer shell, and its exit hangs up the foreground group. So it outlives
 # the first, and before the second it lets another shell take the foreground and die there.
-_ON_TERMINAL = {"before": "trap : HUP; ", "after": 'ENV= /bin/sh -ic "kill -9 \\$\\$"; '}
+_ON_TERMINAL = {"before": "trap : HUP; ", "after": 'ENV= /bin/sh -ic "kill -9 \\$\\$" >/dev/null; '}
 _ON_PIPES = {"before": "", "after": ""}
 _USABLE_DIRECTORY = 'test -r "$PWD" && test -x "$PWD" || cd 2>/dev/null || cd /; '
-_USUAL_TERMINAL = "stty min 0 opost onlcr 2>/dev/null; "  # lines end in CRLF, and reading gives end-of-file
+# Lines end in CRLF, and reading gives end-of-file, also if the server has refused the terminal.
+_USUAL_TERMINAL = "stty min 0 opost onlcr 2>/dev/null || exec </dev/null; "
 
 
 def named_shell(destination: Destination) -> str | None:

@@ -125,6 +125,7 @@ class OpensshConnection:
         self.patience = plan.target.patience
         self._running: set[OpensshProcess] = set()
         self._fingerprints: set[str] = set()  # the host keys that the logs of all logins name
+        self._has_terminals: bool | None = None
         self._closed = False
 
     @property
@@ -143,7 +144,30 @@ class OpensshConnection:
         """Log in and start `argv`, quoted for the login shell. Raises HostUnreachable."""
         if self._closed:
             raise self._unreachable("the connection was closed")
-        command = command_line(argv, self._options.shell_type)
+        return await self._start(
+            command_line(argv, self._options.shell_type), pty=pty and await self._grants_terminal()
+        )
+
+    async def _grants_terminal(self) -> bool:
+        """Whether the server gives terminals. If it does not, ssh exits, and the command may have started."""
+        if self._has_terminals is None:
+            process = await self._start("exit", pty=True)
+            try:
+                async with asyncio.timeout(LOGIN_TIMEOUT):
+                    while await process.read(65536):
+                        pass
+                self._has_terminals = True
+            except TimeoutError:
+                self._has_terminals = True
+            except HostUnreachable as error:
+                if "PTY allocation" not in error.reason:
+                    raise
+                self._has_terminals = False
+            finally:
+                process.close()
+        return self._has_terminals
+
+    async def _start(self, command: str, *, pty: bool) -> OpensshProcess:
         for attempt in range(self._options.retries + 1):
             outcome = await self._transport.login_queues.enter(
                 server_key(self._plan.target),

@@ -7,6 +7,7 @@ import base64
 from typing import TYPE_CHECKING, Any, cast
 
 import asyncssh
+from asyncssh import constants
 
 from pyplay.connection.peer import HostKey
 from pyplay.connection.shells import command_line
@@ -120,7 +121,7 @@ class SshConnection:
         except asyncssh.ChannelOpenError as error:
             if connection.is_closed():
                 raise self._lost(error) from error
-            if pty and error.code == asyncssh.OPEN_REQUEST_PTY_FAILED:  # PermitTTY no; most commands need none
+            if pty and error.code == constants.OPEN_REQUEST_PTY_FAILED:  # PermitTTY no; most commands need none
                 return await self._session(connection, command, pty=False)
             return None
         except (OSError, asyncssh.Error) as error:
