@@ -20,6 +20,6 @@ def test_lines_come_from_a_host_under_become_and_in_their_turn(lab):
 """,
         "--live",
     )
-    assert {"[h1] out", "[h1 stderr] err"} < set(run.out.splitlines()), run.out + run.err
+    assert {"[h1] out", "[h1] err"} < set(run.out.splitlines()), run.out + run.err
     assert "PYPLAY" not in run.out
     assert "".join(f"[h1] {n}\nchanged: [h1] => (item={n})\n" for n in (1, 2, 3)) in run.out

@@ -119,6 +119,11 @@ class VaultSecrets:
     secrets: tuple[VaultSecret, ...] = ()
     match: bool = False
 
+    def masked_passwords(self) -> tuple[str, ...]:
+        """Return the lines of the passwords, to mask them. Short ones are left out: they are often common words."""
+        lines = (line for each in self.secrets for line in each.password.decode("utf-8", "replace").splitlines())
+        return tuple(line.strip() for line in lines if len(line.strip()) >= 8)
+
     def candidates(self, label: str) -> list[VaultSecret]:
         """Return the secrets to try on a text labelled `label`, the ones with that label first."""
         matching = [s for s in self.secrets if s.label == label]
