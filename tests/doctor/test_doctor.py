@@ -16,9 +16,9 @@ def section(done, title):
 def test_a_sound_project_passes_and_nothing_runs(pyplay):
     tasks = "[{command: touch ran}, {debug: {msg: \"{{ lookup('pipe', 'touch ran') }}\"}}]"
     pyplay.write({"site.yml": f"- {{hosts: all, connection: local, tasks: {tasks}}}"})
-    done = pyplay("doctor", "-i", "one,", "site.yml", ANSIBLE_PIPELINING="1")
+    done = pyplay("doctor", "-i", "one,", "site.yml", ANSIBLE_NOCOWS="1")
     assert (done.code, done.err, (pyplay.root / "ran").exists()) == (0, "", False)
-    assert "ANSIBLE_PIPELINING" in section(done, "Settings without effect")
+    assert "ANSIBLE_NOCOWS" in section(done, "Settings without effect")
 
 
 def test_what_is_missing_or_unsupported(pyplay):

@@ -283,6 +283,7 @@ class _Maker:
         private_answers = (journal.answers.get(key) for key in journal.private_answers)
         secret_settings = (getattr(journal.project.settings, row.name) for row in SETTINGS if row.secret)
         passwords = (options.connection_password, options.become_password, *private_answers, *secret_settings)
+        passwords += journal.project.vault.masked_passwords()
         routes, environment = self._surroundings(steps)
         return Checkpoint(
             steps=steps,

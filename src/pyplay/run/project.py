@@ -74,6 +74,8 @@ class Project:
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append
         self.vault: VaultSecrets = earlier.vault if earlier else vault_secrets(request, self.settings, self.warn)
+        for text in self.vault.masked_passwords():
+            self.secrets.add(text)
         merging = self.settings.hash_behaviour == "merge"
         self.extra_vars = parse_extra_vars(request.extra_vars, self.vault, self.warn, merging=merging)
         self.options: RunOptions = run_options(

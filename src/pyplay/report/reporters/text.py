@@ -108,7 +108,7 @@ class TextReporter(Reporter):
         path, hosts, label = event.path, event.hosts, event.label
         if self._display_options.included:
             text = self._output.safe(f"included: {path} for {', '.join(hosts)}")
-            self._write_line(f"{text} => (item={self._output.safe(str(label))})" if label else text, "skip")
+            self._write_line(f"{text} => (item={self._output.safe(str(label))})" if label else text, "included")
 
     def meta_acted(self, event: MetaAction) -> None:
         """Write what a meta action did, at -vv and above."""
