@@ -241,9 +241,13 @@ def _remove(remover: Remover, removals: Sequence[Removal], stack: str, operation
 
 
 def _left_changed(removals: Sequence[Removal], operation: str) -> int:
-    """Return how many resources an undo does not bring back, or only in part, to what they were before the run."""
+    """Return how many resources an undo does not bring back, or only in part, to what they were before the run.
+
+    A kept resource that no task named, such as a package's dependency, does not count.
+    """
     if operation != "undo":
         return 0
-    kept = (each for each in removals if each.fate is Disposition.KEEP and not each.gone)
+    named = (each for each in removals if not (each.claims and all(claim.implied for claim in each.claims)))
+    kept = (each for each in named if each.fate is Disposition.KEEP and not each.gone)
     partly = (each for each in removals if each.fate is Disposition.RESTORE and each.reason)
     return len([*kept, *partly])
