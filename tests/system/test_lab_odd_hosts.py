@@ -75,7 +75,7 @@ SHAPES = (
     shell("/usr/bin/mksh", "mksh", slow=True),
     shell("/usr/bin/ksh93", "ksh93u+m", slow=True),
     shell("/usr/bin/dash", "", slow=True),
-    Shape("hardened", "`/tmp` and `/var/tmp` noexec, home read-only", HARDENED, variables={"ansible_async_dir": "/var/tmp/jobs"}),
+    Shape("hardened", "`/tmp` and `/var/tmp` noexec, home read-only", HARDENED, variables={"ansible_async_dir": "/var/tmp/jobs"}, core="fails: it cannot create `remote_tmp`"),
     Shape("small", "`/tmp` and `/var/tmp` smaller than the archive", "for d in /tmp /var/tmp; do mount -t tmpfs -o size=512k,mode=1777 odd $d; done"),
     locale("german", "UTF-8", slow=True),
     locale("latin1", "ISO-8859-1"),
