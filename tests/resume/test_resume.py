@@ -254,6 +254,23 @@ def test_a_rollback_needs_a_decision(site, strategy):
     assert site.log() == {"a": ["tidy", "end"]}
 
 
+@pytest.mark.parametrize("stops_before", [False, True])
+def test_a_pending_handler_that_an_included_role_has_hidden_does_not_run(site, stops_before):
+    site.write(say("of-the-role", name="restart"), name="roles/app/handlers/main.yml")
+    site.write(gate("late"), name="roles/app/tasks/main.yml")
+    first = [gate("early", shell="test -e passed")] if stops_before else []
+    stopped = site.stop(
+        play(say("one", notify="restart"), *first, {"include_role": {"name": "app"}}), words=("-l", "a")
+    )
+    if stops_before:
+        site.pyplay.write({"passed": "", "broken-a": ""})
+        stopped = site.pyplay("resume")
+        site.mend()
+    assert "pending handlers: app : restart\n" in stopped.err
+    site.resume()
+    assert (site.log(), site.files("pending-handlers")) == ({"a": ["of-the-role"]}, [])
+
+
 def test_a_forced_handler_does_not_run_again(site):
     site.stop(play(say("one", notify="restart"), gate(), say("two"), force_handlers=True))
     assert site.first_log["a"] == ["one", "restart"]

@@ -193,6 +193,9 @@ class Observer:
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Called when `result` notifies `handlers`."""
 
+    def handlers_hidden(self, host: str, hidden: Sequence[Task], handlers: Sequence[Task]) -> None:
+        """Called when an included role's `handlers` take the place of the `hidden` ones, which were pending."""
+
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         """Called when the run is interrupted, with the tasks that will get no result."""
 

@@ -234,6 +234,7 @@ class Results:
                 iterator.remove_pending((host,), handler)
             iterator.notify((host,), new)
             self._context.reporter.notified(results[-1].task_id, host, new, hidden)
+            self._context.observer.handlers_hidden(host, hidden, new)
             for result in results:
                 self._context.observer.notified(result, new)
 

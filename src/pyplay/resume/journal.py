@@ -302,6 +302,11 @@ class Journal:
         self.pending.notified(result, handlers)
         self.pending.write()
 
+    def handlers_hidden(self, host: str, hidden: Sequence[Task], handlers: Sequence[Task]) -> None:
+        """Store `handlers` in place of the `hidden` ones."""
+        self._learn_labels(handlers)
+        self.pending.handlers_hidden(host, hidden, handlers)
+
     def notify_for(self, host: str, task: Task, names: Sequence[str] = ()) -> None:
         """Make the handlers of `task`, or those of `names`, pending. It may have changed `host` without notifying.
 

@@ -161,6 +161,13 @@ class PendingHandlers:
         self.add(result.host, handlers, self._address)
         self._observer.notified(result, handlers)
 
+    def handlers_hidden(self, host: str, hidden: Sequence[Task], handlers: Sequence[Task]) -> None:
+        """Record that `handlers` are pending in place of the `hidden` ones."""
+        self.add(host, handlers, self._address)
+        for handler in hidden:
+            if handler_key(handler) not in map(handler_key, handlers):
+                self._remove(host, handler)
+
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Save the pending handlers before the next task is sent."""
         self.write()

@@ -438,6 +438,11 @@ class Replay(Journal):
         if (result.host, result.task_id) not in self._replayed:
             super().notified(result, handlers)
 
+    def handlers_hidden(self, host: str, hidden: Sequence[Task], handlers: Sequence[Task]) -> None:
+        """Store the change, unless the stopped run has done that."""
+        if self._is_live(host):
+            super().handlers_hidden(host, hidden, handlers)
+
 
 def _result_of(step: Step, host: str, task: Task) -> TaskResult:
     if isinstance(step.outcome, TaskResult):
