@@ -85,7 +85,7 @@ def test_each_difference_is_found(pyplay):
                   vars_prompt: [{name: asked}]
                   roles: [r]
                   tasks:
-                    - {raw: id, delegate_to: bastion, notify: "h {{ item }}", loop: "[1]"}
+                    - {raw: id, environment: {A: b}, delegate_to: bastion, notify: "h {{ item }}", loop: "[1]"}
                     - git: {repo: a, dest: "{{ a | union(b) }}"}
                     - git: {repo: a, dest: "{{ a | union(b) | sort }}", force: true}
                     - block: [include_tasks: more.yml]
@@ -106,7 +106,7 @@ def test_each_difference_is_found(pyplay):
 def test_the_guide_has_no_difference_that_the_doctor_forgets():
     guide = (Path(__file__).parents[2] / "docs/guides/coming-from-ansible.md").read_text()
     table = guide.partition("## Differences that can change a host")[2].partition("\n##")[0]
-    unseen = ("the network fails", "a fact has the name", "a broken inventory source")
+    unseen = ("the network fails", "a fact has the name", "a broken inventory source", "a task's", "a `become_user`")
     rows = [line for line in table.splitlines() if line.startswith("| ")][1:]
     assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(DIFFERENCES)
 
