@@ -78,15 +78,15 @@ SHAPES = (
     Shape("hardened", "`/tmp` and `/var/tmp` noexec, home read-only", HARDENED, variables={"ansible_async_dir": "/var/tmp/jobs"}, core="fails: it cannot create `remote_tmp`"),
     Shape("small", "`/tmp` and `/var/tmp` smaller than the archive", "for d in /tmp /var/tmp; do mount -t tmpfs -o size=512k,mode=1777 odd $d; done"),
     locale("german", "UTF-8", slow=True),
-    locale("latin1", "ISO-8859-1"),
+    locale("latin1", "ISO-8859-1", core="fails: a third-party module cannot name the file with `€`"),
     locale("latin1-3.6", "ISO-8859-1", ", Python 3.6", variables={"ansible_python_interpreter": "3.6"}, core="not run: it needs a newer Python", slow=True),
-    Shape("noisy", "a `.bashrc` that prints, without a final line break", NOISY),
+    Shape("noisy", "a `.bashrc` that prints, without a final line break", NOISY, core="fails: `fetch` from `~user`"),
     Shape("doas", "`doas` instead of `sudo`", DOAS, "opendoas", {"ansible_become_method": "community.general.doas", "escalate": "doas"}, core="not run: it needs a collection"),
     Shape("requiretty", "`Defaults requiretty`", REQUIRETTY),
     Shape("requiretty-openssh", "`Defaults requiretty`, `connection: openssh`", REQUIRETTY, variables=OPENSSH, core=NO_OPENSSH, slow=True),
     Shape("no-terminal", "`PermitTTY no`", NO_TERMINAL, slow=True),
     Shape("no-terminal-openssh", "`PermitTTY no`, `connection: openssh`", NO_TERMINAL, variables=OPENSSH, core=NO_OPENSSH, slow=True),
-    Shape("busybox", "Dropbear and BusyBox, without bash, sftp or scp", BUSYBOX, "busybox dropbear-bin libtomcrypt1 libtommath1"),
+    Shape("busybox", "Dropbear and BusyBox, without bash, sftp or scp", BUSYBOX, "busybox dropbear-bin libtomcrypt1 libtommath1", core="fails: `unarchive`, and an unprivileged `become_user`"),
     Shape("spaces", "Python at a path with a space", SPACES, variables={"ansible_python_interpreter": "/opt/App Support/python"}, slow=True),
 )  # fmt: skip
 
