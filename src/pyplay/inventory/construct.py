@@ -7,6 +7,7 @@ Source: the documentation of Ansible's `constructed` inventory plugin.
 
 from __future__ import annotations
 
+from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, InventoryError
@@ -29,13 +30,14 @@ class Constructor:
     """Applies the options in `config` to one host at a time, and collects the new variables and groups in `result`.
 
     `path` is the file that `config` was read from. An expression that fails is skipped, unless the option `strict` is
-    set.
+    set. `skipped` lists what could not be constructed.
     """
 
     config: Mapping[str, Any]
     path: str
     render: Render
     result: Fragment
+    skipped: list[str] = field(default_factory=list[str])
 
     @property
     def strict(self) -> bool:
@@ -181,6 +183,7 @@ class Constructor:
         if self.strict:
             origin = error.diagnostics[0].origin or Origin(self.path)
             raise self.error(f"cannot construct {what}: {error}", origin) from error
+        self.skipped.append(what)
 
     def error(self, message: str, origin: Origin | None) -> InventoryError:
         """Return an InventoryError for the caller to raise."""

@@ -46,6 +46,9 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
         constructor.apply(
             name, merge_layers([_variables(host, config, context), extra], merging=context.inventory.merging)
         )
+        if constructor.skipped and context.settings.fact_caching != "memory" and not context.cached_facts(name):
+            context.inventory.incomplete[path] = f"could not construct everything for {name}, which has no cached facts"
+        constructor.skipped.clear()
     return result
 
 

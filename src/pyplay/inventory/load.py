@@ -189,6 +189,10 @@ class _InventoryLoader:
                 raise InventoryError(error.with_origin(Origin(source)).diagnostics) from error
             reasons.extend((name, diagnostic) for diagnostic in error.diagnostics)
             return False
+        if not fragment.hosts and not any(
+            name not in ("all", "ungrouped") or part.vars for name, part in fragment.groups.items()
+        ):
+            self.inventory.empty.add(source)
         for warning in warnings:
             self.context.on_warning(warning)
         for variable, origin in fragment.bad_variable_names():

@@ -48,6 +48,8 @@ class Inventory:
     Attributes:
         version: Incremented whenever membership or group variables change. Cached values are valid for one version.
         parsed: Each file or host list that was tried as a source, and whether it could be read.
+        empty: The sources that were read, but define no host and no group.
+        incomplete: By source, what it lacked although it was read.
         vars_files: The `group_vars` and `host_vars` next to the inventory sources, in the order of the sources.
         precedence: The order of the layers of group variables.
         merging: Whether `hash_behaviour` is `merge`.
@@ -67,6 +69,8 @@ class Inventory:
         self.groups: dict[str, Group] = {"all": Group("all"), "ungrouped": Group("ungrouped")}
         self.sources: list[str] = []
         self.parsed: dict[str, bool] = {}
+        self.empty: set[str] = set()
+        self.incomplete: dict[str, str] = {}
         self.vars_files: list[VarsFiles] = []
         self.precedence, self.merging = precedence, merging
         self.replace_invalid, self.mismatch = replace_invalid, mismatch

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 
 import pytest
 
@@ -101,8 +102,10 @@ def test_the_kind_of_machine_selects_among_wishes(pyplay):
         ({"pre_tasks": [{"block": [{"include_vars": "names.yml"}], "rescue": [{"debug": {}}]}]}, "ignored or rescued"),
         ({"pre_tasks": [{"include_vars": "names.yml", "when": "'names.yml' is exists"}]}, "loads variables"),
         ({"vars_files": ["names.yml"]}, "the vars file names.yml was not read"),
+        ({"pre_tasks": [{"include_vars": "names.yml", "failed_when": False}]}, "was ignored or rescued"),
+        ({"pre_tasks": [{"include_vars": "{{ item }}", "loop": ["names.yml"], "failed_when": False}]}, "ignored"),
     ],
-    ids=["ignored", "rescued", "skipped", "vars_files"],
+    ids=["ignored", "rescued", "skipped", "vars_files", "failed_when", "failed_when in a loop"],
 )
 def test_a_list_that_was_not_loaded_is_not_empty(pyplay, play, missing):
     pyplay.write({"names.yml": "names: [a]"})
@@ -197,3 +200,62 @@ def test_nothing_is_pruned_where_the_apply_has_skipped_a_change(pyplay):
     write(pyplay, {"tasks": [{"block": [{"command": "false"}, copy("new")], "rescue": [{"debug": {}}]}]})
     assert "Nothing was pruned for a" in apply(pyplay, "-ia,", "--prune")
     assert (pyplay.root / "t/old").exists()
+
+
+PROBE = {"stat": {"path": "{{ playbook_dir }}/flag"}, "register": "probe"}
+WANT = {"set_fact": {"wanted": True}}
+
+
+@pytest.mark.sweep(3)
+@pytest.mark.parametrize(
+    ("play", "missing"),
+    [
+        ({"pre_tasks": [copy("conf", notify="h")], "handlers": [{"name": "h", **WANT}]}, "only when it is notified"),
+        ({"pre_tasks": [{"block": [PROBE | {"failed_when": "probe.stat.exists"}], "rescue": [WANT]}]}, "`wanted` comes"),
+        ({"pre_tasks": [PROBE, {"include_tasks": "{{ probe.stat.exists }}.yml"}]}, "may include other tasks"),
+        ({"pre_tasks": [PROBE, {"include_role": {"name": "r", "public": True}, "when": "probe.stat.exists"}]}, "a role"),
+        ({"pre_tasks": [PROBE, {"group_by": {"key": "has_{{ probe.stat.exists }}"}}]}, "'group_by' loads variables"),
+    ],
+    ids=["handler", "rescue", "include", "public role", "group_by"],
+)  # fmt: skip
+def test_a_variable_that_the_hosts_state_has_left_unset_is_no_wish(pyplay, play, missing):
+    files = {
+        "True.yml": json.dumps([WANT]),
+        "False.yml": "[debug: ]",
+        "roles/r/tasks/main.yml": "[debug: ]",
+        "flag": "",
+    }
+    pyplay.write(files | {"roles/r/defaults/main.yml": "wanted: true", "group_vars/has_True.yml": "wanted: true"})
+    write(pyplay, play | {"tasks": [copy("live", when="wanted | default(false)")]})
+    apply(pyplay, "-ia,")
+    (pyplay.root / "flag").unlink()
+    check(judged(pyplay, "-ia,"), {"live": missing})
+
+
+@pytest.mark.sweep(4)
+@pytest.mark.parametrize(
+    ("lost", "missing"),
+    [
+        ("roles/r/tasks", "the role's directory is empty"),
+        ("shared", "the link group_vars/all.yml leads nowhere"),
+        ("cache", "which has no cached facts"),
+        ("api", "cloud.sh, which is not in use or empty"),
+    ],
+)
+def test_an_input_that_is_silently_missing_is_no_wish(pyplay, lost, missing):
+    pyplay.write({
+        "ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\n",
+        "inventory/1": "a\n",
+        "inventory/2.yml": "{plugin: constructed, keyed_groups: [{key: kind}]}",
+        "inventory/cloud.sh": "#!/bin/sh\ncat api/answer 2>/dev/null || echo '{}'",
+        "api/answer": '{"cloud": ["a"], "_meta": {"hostvars": {}}}',
+        "shared/all.yml": "wanted: true",
+        "roles/r/tasks/main.yml": json.dumps([copy("live", when="wanted | default(false)")]),
+        "group_vars/.keep": "",
+    })  # fmt: skip
+    (pyplay.root / "group_vars/all.yml").symlink_to("../shared/all.yml")
+    assert pyplay("adhoc", "a", "-ia,", "-m", "set_fact", "-a", "kind=web cacheable=true").code == 0
+    write(pyplay, {"hosts": "_web:&cloud", "roles": ["r"]})
+    apply(pyplay, "-iinventory")
+    shutil.rmtree(pyplay.root / lost)
+    check(judged(pyplay, "-iinventory"), {"live": missing})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Ledger, Transaction
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def sources_of(project: Project) -> tuple[str, ...]:
-    """Return the names of the sources that were read. They are the same in every checkout of the project."""
+    """Return the names of the sources that define something. They are the same in every checkout of the project."""
     root = root_of(project.settings, project.request)
 
     def name_of(source: str) -> str:
@@ -30,7 +31,8 @@ def sources_of(project: Project) -> tuple[str, ...]:
         relative = os.path.relpath(source, root)
         return source if relative.startswith("../../") else relative
 
-    return tuple(sorted({name_of(source) for source, was_read in project.inventory.parsed.items() if was_read}))
+    read = {source for source, was_read in project.inventory.parsed.items() if was_read}
+    return tuple(sorted(set(map(name_of, read - project.inventory.empty))))
 
 
 def sources_digest(sources: Sequence[str]) -> str:
@@ -51,9 +53,18 @@ def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
 def missing_sources(project: Project, ledger: Ledger, digest: str) -> str:
     """Return how the project's inventory falls short of the sources with this `digest`, or ""."""
     for source, was_read in project.inventory.parsed.items():
-        if not was_read:
-            return f"the inventory source {os.path.basename(source)} could not be read"  # noqa: PTH119  # plain text
+        if lack := project.inventory.incomplete.get(source, "" if was_read else "could not be read"):
+            return f"the inventory source {Path(source).name} {lack}"
+    directories = [files.basedir for files in project.inventory.vars_files]
+    for directory in dict.fromkeys([*directories, *(play.basedir for play in project.loader.plays.values())]):
+        for path in (path for kind in ("group_vars", "host_vars") for path in _with_contents(Path(directory, kind))):
+            if path.is_symlink() and not path.exists():
+                return f"the link {path.relative_to(directory)} leads nowhere"
     if not digest:
         return ""
     missing = sorted(set(ledger.document(SOURCES, digest).body or ()).difference(sources_of(project)))
-    return f"it was applied with the inventory source {missing[0]}, which is not in use" if missing else ""
+    return f"it was applied with the inventory source {missing[0]}, which is not in use or empty" if missing else ""
+
+
+def _with_contents(directory: Path) -> list[Path]:
+    return [directory, *directory.rglob("[!.]*")]

@@ -7,6 +7,7 @@ and an *address* identifies a task across runs.
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
@@ -41,6 +42,7 @@ _UNFINISHED = {
     Verdict.UNDECIDED: UNDECIDED,
     Verdict.CONTINGENT: "it runs only after a failure",
 }
+_ONLY_IF_NOTIFIED = "it runs only when it is notified"
 _NOT_REACHED = "it was not reached"
 
 
@@ -70,6 +72,12 @@ class Loaded:
         self.handlers = dict.fromkeys(task for blocks in sections for task in walk(blocks))
         self.addresses = {stable_address(task.address) for task in self.tasks}
         self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
+        # That is how a git submodule looks before it is checked out.
+        self.empty_roles = [
+            OpenTask(Step(address="", name=role.name, action="", open_ended=True), "the role's directory is empty")
+            for role in loader.roles.values()
+            if not any(Path(role.path).glob("[!.]*"))
+        ]
 
     def include_of(self, address: str) -> tuple[str, str] | None:
         """Return the innermost include around `address`, and the address of the file or role that it has loaded."""
@@ -102,6 +110,12 @@ class OpenTasks:
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)  # see `Trace`
         if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
             wishes.groups = wishes.groups or limit
+        played = {task.play_id for task in self._evaluated}
+        for task in loaded.tasks:
+            if task in loaded.handlers:
+                self._pass_on([task], _ONLY_IF_NOTIFIED)
+            elif task not in self._evaluated and task.play_id in played:
+                self._pass_on([task], _NOT_REACHED, may_load=False)
         plays = list(self._loader.plays.values())
         for evaluation in (*trace.evaluations, None):
             while plays and (evaluation is None or plays[0].id <= evaluation.task.play_id):
@@ -129,16 +143,29 @@ class OpenTasks:
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
             wishes.play_hosts = wishes.play_hosts or gap
             affected = [each for each in self._loaded.tasks if each.play_id == play.id and each not in self._earlier]
-        elif task.kind in _INCLUDES and evaluation.is_skipped:
-            affected = [inner for inner, _ in self._with_included(task)]
+        elif task.kind in _INCLUDES:
+            included = self._with_included(task)
+            affected = [inner for inner, _ in included]
             wishes.add_results(affected)
-        for each in affected:
-            names = (*names_set_by(each), *self._trace.variables.get(each, ()))
-            wishes.variables |= {name: f"`{name}` comes from '{each.label}', and {gap}" for name in names}
-            if traits_of(each.resolved_action).regroups:
-                wishes.groups = wishes.groups or f"'{each.label}' changes the groups, and {gap}"
-            elif _loads_any_name(each) and evaluation.unfinished is not Verdict.CONTINGENT:
-                wishes.all_variables = wishes.all_variables or f"'{each.label}' loads variables, and {gap}"
+            roles = {each.role.path: each.role for each in affected[1:] if each.role and task.args.get("public")}
+            for role in roles.values():
+                wishes.variables |= {
+                    name: f"`{name}` comes from a role, and {gap}" for name in (*role.defaults, *role.vars)
+                }
+            if any(is_unread for _, is_unread in included):
+                wishes.all_variables = wishes.all_variables or f"'{task.label}' may include other tasks, and {gap}"
+        self._pass_on(affected, gap, may_load=evaluation.unfinished is not Verdict.CONTINGENT)
+
+    def _pass_on(self, tasks: Iterable[Task], gap: str, *, may_load: bool = True) -> None:
+        """Doubt the variables and groups that `tasks` set. With `may_load`, also those that they do not name."""
+        wishes = self._wishes
+        for task in tasks:
+            names, row = (*names_set_by(task), *self._trace.variables.get(task, ())), traits_of(task.resolved_action)
+            wishes.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
+            if row.regroups:
+                wishes.groups = wishes.groups or f"'{task.label}' changes the groups, and {gap}"
+            if may_load and (row.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
+                wishes.all_variables = wishes.all_variables or f"'{task.label}' loads variables, and {gap}"
 
     def _gap_of(self, evaluation: Evaluation) -> str:
         task = evaluation.task
@@ -174,7 +201,7 @@ class OpenTasks:
         if host not in self._by_host:
             steps = self._plan.hosts.get(host, HostPlan()).steps
             found = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
-            self._by_host[host] = [*found, *self.stand_ins(host)]
+            self._by_host[host] = [*found, *self.stand_ins(host), *self._loaded.empty_roles]
         return self._by_host[host]
 
     def stand_ins(self, host: str) -> Iterator[OpenTask]:
@@ -202,7 +229,7 @@ class OpenTasks:
         for task in self._loaded.tasks:
             is_in_play = self._loader.plays[task.play_id].address in plays
             if task in self._loaded.handlers:
-                yield task, "it runs only when it is notified", False
+                yield task, _ONLY_IF_NOTIFIED, False
             elif task.address in evaluations or task.kind is TaskKind.META:
                 continue
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.attachments import steps_of
+from pyplay.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
     from pyplay.contract.messages import TaskResult
@@ -59,7 +60,7 @@ class Trace:
     def add_result(self, task: Task, result: TaskResult, unread_file: str = "") -> None:
         """Record a result. `unread_file` is one of the play's `vars_files` that the host goes without."""
         verdicts = {step.verdict for step in steps_of(result)}
-        if result.failed or result.unreachable or result.upstream:
+        if result.failed or result.unreachable or result.upstream or _has_loaded_nothing(task, result):
             verdicts.add(Verdict.FAILURE)
         unfinished = next((verdict for verdict in _UNFINISHED if verdict in verdicts), None)
         condition = result.result.get("false_condition") if result.skipped and not result.looped else None
@@ -75,3 +76,10 @@ class Trace:
         setback = self.failures.get(host) or (unread_file and f"the vars file {unread_file} was not read")
         evaluation = evaluation._replace(setback=setback, has_facts="ansible_os_family" in self._store.facts(host))
         self.by_host[host][evaluation.task.address] = self.evaluations.setdefault(evaluation, evaluation)
+
+
+def _has_loaded_nothing(task: Task, result: TaskResult) -> bool:
+    """Whether `task` has failed to load a file of variables, although its `failed_when` says otherwise."""
+    is_loader = traits_of(task.resolved_action).layer == "include_vars"
+    results = result.result.get("results", ()) if result.looped else [result.result]
+    return is_loader and any("failed_when_suppressed_exception" in each for each in results)
