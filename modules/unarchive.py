@@ -155,6 +155,8 @@ class Tar:
         """
         members = self.members()
         offsets = [member.offset for member in members]
+        starts = ("",) if "--anchored" in self.options else ("", "*/")  # tar matches after any slash
+        excluded = [start + pattern + end for pattern in excluded for start in starts for end in ("", "/*")]
         chosen = {member.offset: member for member in members if is_selected(member.name, names, excluded)}
         if not self.options:
             return list(chosen.values())

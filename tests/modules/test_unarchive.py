@@ -259,3 +259,15 @@ def test_a_zip_restores_times_and_includes_the_directory(module: RunModule, tmp_
     os.utime(tmp_path / "a/b/f", (0, 0))
     assert module("unarchive", **args)["changed"]
     assert ((tmp_path / "a/b/f").stat().st_mtime, (tmp_path / "a/b").stat().st_mode & 0o777) == (1_100_000_001, 0o750)
+
+
+@pytest.mark.parametrize("pattern", ["config", "sub", "sub/config", "s?b"])
+def test_tar_excludes_a_name_at_any_depth(module: RunModule, tmp_path: Path, pattern: str) -> None:
+    mine = tmp_path / "dest/app/sub/config"
+    mine.parent.mkdir(parents=True)
+    mine.write_text("mine")
+    mine.chmod(0o600)
+    make_tar(tmp_path / "x", [("app/index", FILE, "x"), ("app/sub/config", FILE, "sample")])
+    given = {"src": tmp_path / "x", "dest": tmp_path / "dest", "remote_src": True, "exclude": [pattern], "mode": "0755"}
+    assert [module("unarchive", **given)["changed"] for _ in range(2)] == [True, False]
+    assert (mine.read_text(), stat.S_IMODE(mine.stat().st_mode)) == ("mine", 0o600)
