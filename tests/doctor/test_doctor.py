@@ -106,7 +106,14 @@ def test_each_difference_is_found(pyplay):
 def test_the_guide_has_no_difference_that_the_doctor_forgets():
     guide = (Path(__file__).parents[2] / "docs/guides/coming-from-ansible.md").read_text()
     table = guide.partition("## Differences that can change a host")[2].partition("\n##")[0]
-    unseen = ("the network fails", "a fact has the name", "a broken inventory source", "a task's", "a `become_user`")
+    unseen = (
+        "the network fails",
+        "a role's templated",
+        "a fact has the name",
+        "a broken inventory source",
+        "a task's",
+        "a `become_user`",
+    )
     rows = [line for line in table.splitlines() if line.startswith("| ")][1:]
     assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(DIFFERENCES)
 

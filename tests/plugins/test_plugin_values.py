@@ -6,6 +6,7 @@ import re
 import pytest
 
 from pyplay.plugins.api.values import transform_to_native_types
+from pyplay.source.vault import VaultSecret, encrypt
 from pyplay.templating.sealed import DecryptedText
 
 TOOLS = "collections/ansible_collections/acme/tools"
@@ -192,3 +193,66 @@ def test_secret_options_and_secrets_from_other_processes_are_masked(pyplay):
         "- debug: {msg: \"{{ query('ask', token=token) }} {{ token }} {{ key }}\"}", "-e", "token=from-option"
     )
     assert messages(done) == ["[] ******** ********"]
+
+
+def test_ansibles_dumpers_keep_vault_values_encrypted(pyplay):
+    sealed = encrypt(b"sesame", VaultSecret("default", b"pw"))
+    lookup = """
+        import json, yaml
+        from ansible.parsing.ajson import AnsibleJSONEncoder
+        from ansible.parsing.yaml.dumper import AnsibleDumper
+        from ansible.plugins.lookup import LookupBase
+        class LookupModule(LookupBase):
+            def run(self, terms, variables=None):
+                value = variables["secret"]
+                return [yaml.dump({"a": value}, Dumper=AnsibleDumper), json.dumps(value, cls=AnsibleJSONEncoder),
+                        json.dumps([value], cls=AnsibleJSONEncoder, vault_to_text=True)]
+    """
+    pyplay.write({"lookup_plugins/dumps.py": lookup, "pw": "pw", "v.yml": f"secret: !vault {json.dumps(sealed)}"})
+    task = """- copy: {content: "{{ query('dumps') | to_json }}", dest: "{{ playbook_dir }}/out"}"""
+    assert pyplay.play(task, "-e@v.yml", "--vault-password-file=pw").code == 0
+    as_yaml, as_json, as_text = json.loads((pyplay.root / "out").read_text())
+    assert as_yaml.startswith("a: !vault |\n  $ANSIBLE_VAULT")
+    assert (json.loads(as_json), json.loads(as_text)) == ({"__ansible_vault": sealed}, ["sesame"])
+
+
+def test_defaults_and_imports_follow_every_kind_of_redirect(pyplay):
+    pyplay.write({
+        f"{TOOLS}/meta/runtime.yml": """
+            action_groups: {modules: [echo], actions: [old_action]}
+            plugin_routing:
+              modules: {old: {redirect: acme.tools.echo}}
+              action: {old_action: {redirect: acme.tools.act}}
+              module_utils: {gone.away: {redirect: acme.other.here}}
+        """,
+        f"{TOOLS}/../other/plugins/module_utils/here.py": "OPTION = 'a'",
+        f"{TOOLS}/plugins/modules/echo.py": """
+            from ansible.module_utils.basic import AnsibleModule
+            from ansible_collections.acme.tools.plugins.module_utils.gone.away import OPTION
+            module = AnsibleModule({OPTION: {}})
+            module.exit_json(got=module.params[OPTION])
+        """,
+        f"{TOOLS}/plugins/action/act.py": """
+            from ansible.plugins.action import ActionBase
+            class ActionModule(ActionBase):
+                def run(self, tmp=None, task_vars=None):
+                    return {"got": self._task.args.get("a")}
+        """,
+    })  # fmt: skip
+    rows = [
+        ("{{ 'acme.tools.old' }}", "group/acme.tools.modules"),
+        ("{{ 'echo' }}", "group/acme.tools.modules"),
+        ("{{ 'acme.tools.old' }}", "acme.tools.echo"),
+        ("acme.tools.act", "acme.tools.old_action"),
+        ("acme.tools.old_action", "acme.tools.act"),
+        ("acme.tools.act", "group/acme.tools.actions"),
+    ]
+    common = {"collections": ["acme.tools"], "register": "r", "failed_when": "r.got != 'set'"}
+    tasks = [common | {"action": action, "module_defaults": {key: {"a": "set"}}} for action, key in rows]
+    done = pyplay.play(json.dumps(tasks))
+    assert (done.code, "ok=6" in done.out) == (0, True), done
+
+
+def test_a_faulty_register_expression_is_found_before_the_run(pyplay):
+    done = pyplay.play("- {ping: , register: {a: '_task.result | '}}", "--syntax-check")
+    assert (done.code, "site.yml:4" in done.err) == (4, True), done

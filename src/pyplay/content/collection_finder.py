@@ -143,10 +143,13 @@ class Collection:
             help="install a compatible version, or set collections_on_ansible_version_mismatch to ignore",
         )
 
+    def routes(self, kind: str) -> Mapping[str, Any]:
+        """Return the collection's routing entries for plugins of `kind`, by name."""
+        return _sub_mapping(_sub_mapping(self.runtime, "plugin_routing"), kind)
+
     def route(self, kind: str, name: str) -> Route:
         """Return the collection's routing entry for its plugin `name` of `kind`."""
-        table = _sub_mapping(_sub_mapping(self.runtime, "plugin_routing"), kind)
-        entry = _sub_mapping(table, name)
+        entry = _sub_mapping(self.routes(kind), name)
         if not entry:
             return Route()
         tombstone, deprecation = entry.get("tombstone"), entry.get("deprecation")

@@ -29,6 +29,7 @@ from pyplay.source.booleans import read_boolean
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import origin_of
 from pyplay.source.vault import is_vault_text
+from pyplay.tasks.projections import projections
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
 
@@ -169,7 +170,7 @@ class _Examination:
             self._plugins.named("become", task.become_method, origin_of(task.become_method), certain=certain)
         for values in (task.vars, *task.block_vars, *((task.role.vars, task.role.defaults) if task.role else ())):
             self._variables(values)
-        for text in templates_in([dict(task.args), task.loop, task.environment, task.delegate_to]):
+        for text in templates_in([dict(task.args), task.loop, task.environment, task.delegate_to, projections(task)]):
             self._plugins.template(text, text.origin or task.origin, certain=certain)
         conditions = [*task.when, *task.until, *task.changed_when, *task.failed_when]
         conditions += flattened(task.args.get("that")) if short_name(task.resolved_action) == "assert" else ()

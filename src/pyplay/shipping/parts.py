@@ -151,9 +151,15 @@ def _read_collection(collections: Collections, name: str) -> Part | None:
         return None
     stem = os.path.join(collection.path, *components[3:])  # noqa: PTH118  # str is faster than Path
     part = _read_part(name, stem) if components[3:] else None
-    if part is None and inputs.is_dir(stem):
+    if part is None and (inputs.is_dir(stem) or _leads_to_redirect(collection, components[3:])):
         return empty_package(name)
     return part or _make_redirect_part(collection, name, components[3:])
+
+
+def _leads_to_redirect(collection: Collection, inner: Sequence[str]) -> bool:
+    """Whether the package `inner` of `collection` is a parent of a redirected `module_utils`."""
+    start = ".".join([*inner, ""])
+    return any(f"plugins.module_utils.{name}".startswith(start) for name in collection.routes("module_utils"))
 
 
 def _make_redirect_part(collection: Collection, name: str, inner: Sequence[str]) -> Part | None:

@@ -282,7 +282,7 @@ class ModuleSearch:
 
     def _redirect_target(self, name: str) -> str:
         try:
-            resolved = self.collections.resolve("modules", name)
+            resolved = self.collections.resolve("modules", name) or self.collections.resolve("action", name)
         except PlaybookError:  # the module was removed, so no task can use it
             return name
         return resolved.name if resolved else name
@@ -355,7 +355,7 @@ class ModuleSearch:
         if resolved is None and action and is_builtin(action.name):
             resolved = action  # only the action is redirected
         if resolved is None:
-            return ModuleFile(name, action.path, builtin=False, action=action) if action else None
+            return ModuleFile(action.name, action.path, builtin=False, action=action) if action else None
         if not resolved.path:
             if not is_builtin(resolved.name):
                 message = f"'{name}' has moved to '{resolved.name}', which was not found"

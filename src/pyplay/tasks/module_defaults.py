@@ -11,7 +11,8 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, cast
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.playbook.builtin import resolve_action
+from pyplay.playbook.builtin import is_builtin, resolve_action
+from pyplay.source.prefixes import OVERRIDE_PREFIX
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
@@ -110,7 +111,7 @@ def _require_mapping(value: Any, what: str, raw: Any, task: Task) -> Mapping[str
 
 
 def _full_name(name: str, task: Task, names: ModuleNames) -> str:
-    if name == task.action:
+    if name == task.action and (is_builtin(task.resolved_action) or task.resolved_action.startswith(OVERRIDE_PREFIX)):
         return task.resolved_action
     roles = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role else ()
     try:

@@ -61,15 +61,15 @@ def test_undefined_members_raise_their_own_error() -> None:
 
 
 def test_vault_round_trip() -> None:
-    text = vault("hidden", "pw", salt="abc")
-    assert text == vault("hidden", "pw", salt="abc")
+    text = vault(SimpleNamespace(), "hidden", "pw", salt="abc")
+    assert text == vault(SimpleNamespace(), "hidden", "pw", salt="abc")
     assert text.startswith("$ANSIBLE_VAULT;1.2;AES256;filter_default\n")
     owner = SimpleNamespace(secrets=SecretTexts())
     opened = unvault(SimpleNamespace(owner=owner), text, "pw")
     assert opened == "hidden"
     assert type(opened) is str  # data: no template, whatever it looks like
     assert list(owner.secrets) == ["hidden"]
-    wrapped = vault("hidden", "pw", wrap_object=True)
+    wrapped = vault(SimpleNamespace(), "hidden", "pw", wrap_object=True)
     assert isinstance(wrapped, VaultText)
     assert wrapped.reveal() == "hidden"
     assert unvault(None, wrapped, "pw") == "hidden"
@@ -165,4 +165,4 @@ def test_unique_does_not_compare_mappings_by_attribute_or_without_case(options: 
 
 
 def test_a_salt_may_be_a_number() -> None:
-    assert vault("x", "pw", salt=7) == vault("x", "pw", salt="7")
+    assert vault(SimpleNamespace(), "x", "pw", salt=7) == vault(SimpleNamespace(), "x", "pw", salt="7")

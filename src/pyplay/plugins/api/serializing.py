@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from datetime import date, time
 from typing import Any, cast
 
@@ -11,18 +11,32 @@ from yaml.representer import Representer, SafeRepresenter
 
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import MarkedText, SourceList, SourceMap
+from pyplay.source.vault import VaultText
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.context import NameView
 from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import LazyList, LazyMap
+from pyplay.templating.sealed import DecryptedText
 
 
 class AnsibleJSONEncoder(json.JSONEncoder):
-    """A JSON encoder that also handles dates, sets, bytes and mappings of any class."""
+    """A JSON encoder that also handles dates, sets, bytes and mappings of any class.
+
+    Inline vault values stay encrypted, unless `vault_to_text` is true.
+    """
 
     def __init__(self, *, preprocess_unsafe: Any = None, vault_to_text: Any = None, **options: Any) -> None:
-        del preprocess_unsafe, vault_to_text
+        del preprocess_unsafe
         super().__init__(**options)
+        self._vault_to_text = vault_to_text
+
+    def encode(self, o: Any) -> str:
+        """Return `o` as JSON. The base class would write a string without calling `iterencode`."""
+        return "".join(self.iterencode(o))
+
+    def iterencode(self, o: Any, _one_shot: bool = False) -> Iterator[str]:  # noqa: FBT001, FBT002  # the library's signature
+        """Yield `o` as JSON, piece by piece."""
+        return super().iterencode(o if self._vault_to_text else _with_ciphertexts(o), _one_shot)
 
     def default(self, o: Any) -> Any:
         """Return a value that JSON can hold. Raises TypeError."""
@@ -33,6 +47,14 @@ class AnsibleJSONEncoder(json.JSONEncoder):
         if isinstance(o, Mapping):
             return dict(cast("Mapping[Any, Any]", o))
         return list(cast("set[Any]", o)) if isinstance(o, set | frozenset) else super().default(o)
+
+
+def _with_ciphertexts(value: Any) -> Any:
+    if isinstance(value, DecryptedText | VaultText):
+        return {"__ansible_vault": str.__str__(value.sealed if isinstance(value, DecryptedText) else value)}
+    if is_map(value):
+        return {key: _with_ciphertexts(member) for key, member in value.items()}
+    return [_with_ciphertexts(member) for member in value] if is_list(value) else value
 
 
 def teach_pyyaml() -> None:

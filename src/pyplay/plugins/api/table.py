@@ -124,6 +124,8 @@ _BY_KIND: Mapping[str, Mapping[str, Any]] = {"filter": FILTERS, "test": TESTS, "
 class _TextDumper(Dumper):
     """The class that plugins import as `AnsibleDumper`."""
 
+    vaults = "keep_encrypted"
+
 
 def _template_vars(
     settings: Any, path: str, fullpath: str | None = None, dest_path: str | None = None, **_: Any

@@ -165,7 +165,14 @@ class EarlyCheck:
             for diagnostic in templates.of_condition(condition):
                 uncertain = may_have_no_items or condition is not task.when[0] or self._may_be_unreached(visited, play)
                 self._record(diagnostic, task, uncertain=uncertain)
-        for condition in (*task.changed_when, *task.failed_when, *task.until, *(rules.conditions if rules else ())):
+        projections = task.register.values() if is_map(task.register) else ()
+        for condition in (
+            *task.changed_when,
+            *task.failed_when,
+            *task.until,
+            *projections,
+            *(rules.conditions if rules else ()),
+        ):
             for diagnostic in templates.of_condition(condition):
                 self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(visited, play))
         values = task.args, task.loop, task.environment, task.delegate_to, task.become_user, rules and rules.values
