@@ -120,7 +120,13 @@ def test_the_guide_has_no_difference_that_the_doctor_forgets():
 
 def test_files_that_only_a_run_can_name(pyplay):
     tasks = "[{include_tasks: '{{ family }}.yml'}, {template: {src: '{{ item }}', dest: /t}, loop: [t.j2]}]"
-    pyplay.write({"site.yml": f"- {{hosts: all, tasks: {tasks}}}", "Debian.yml": "- raw: id", "t.j2": "{{ 1 | nope }}"})
+    pyplay.write(
+        {
+            "site.yml": f"- {{hosts: all, tasks: {tasks}}}",
+            "Debian.yml": "- {raw: id, environment: {A: b}}",
+            "t.j2": "{{ 1 | nope }}",
+        }
+    )
     pyplay.write({"ansible.cfg": "[defaults]\nforkz = 3"})
     done = pyplay("doctor", "-i", "one,", "site.yml")
     assert section(done, "only if a run gets there") == "  - the filter plugin 'nope' was not found\n      t.j2"
