@@ -159,7 +159,7 @@ def test_output_that_is_ready_together_is_written_together(tmp_path: Path, unbuf
             written = list(iter(lambda: stream.read(1 << 16), b""))
     assert run.returncode == 0
     assert b"".join(written).count(b"skipping: ") == 31
-    assert len(written) <= 40 + 2  # a result goes out with the next banner, not line by line
+    assert len(written) < 15
 
 
 def test_output_is_flushed_before_any_wait(tmp_path: Path) -> None:
