@@ -19,7 +19,7 @@ PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster quick test test-short test-long test-parity test-modules test-collections test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-short test-long test-parity test-modules test-collections test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -27,6 +27,8 @@ demo: $(VENV)/.installed
 # The same on a throw-away cluster. It needs redis-server.
 demo-cluster: $(VENV)/.installed-cluster
 	$(BIN)/python examples/demo.py --dir $(DEMO) --cluster
+
+setup: $(VENV)/.installed-dev
 
 quick: $(VENV)/.installed-dev
 	$(MAKE) -j2 lint pure

@@ -98,7 +98,7 @@ def test_a_child_joins_where_it_becomes_known() -> None:
         pytest.param("[g:foo]", "ini-section", (1, 4), "unknown section type", id="unknown section type"),
         pytest.param("h\n[g:vars]\na=1", "undefined-group", (2, 1), "'g'", id="vars of no group"),
         pytest.param("[g:children]\nnope", "undefined-group", (2, 1), "'nope'", id="no such child"),
-        pytest.param("\n  h b c=1", "ini-host", (2, 5), "expected key=value, not 'b'", id="expected key=value"),
+        pytest.param("\n  h b c=1", "ini-host", (2, 5), "expected key=value", id="expected key=value"),
         pytest.param("h a='x", "ini-host", (1, 5), "not closed", id="open quote"),
         pytest.param("h a=\\", "ini-host", (1, 5), "backslash", id="backslash at the end"),
         pytest.param("h[1:x]", "host-range", (1, 2), "must be numbers", id="bad range"),

@@ -28,3 +28,19 @@ def test_registered_secrets_keep_their_value_and_are_masked(pyplay) -> None:
     ]
     assert "Secret must not be empty" in done.out
     assert ("Secret must be a string" in done.err, "fewer than 4 characters" in done.err) == (True, True)
+
+
+def test_a_module_that_crashes_shows_no_secret_option(pyplay) -> None:
+    module = """
+        from ansible.module_utils.basic import AnsibleModule
+        raise ValueError("bad token " + AnsibleModule({"token": {"no_log": True}}).params["token"])
+    """
+    pyplay.write({"library/crash.py": module})
+    done = pyplay.play("""- crash: {token: "{{ lookup('env', 'TOKEN') }}"}""", "-v", TOKEN="hunter22")
+    assert (done.code, "bad token ***" in done.out, "hunter22" in done.out + done.err) == (2, True, False), done
+
+
+def test_a_mistyped_inventory_line_shows_no_password(pyplay) -> None:
+    pyplay.write({"hosts": "[web]\na\n[web:vars]\nansible_ssh_pass: hunter22\n"})
+    shown = pyplay("inventory", "-i", "hosts", "--list").err
+    assert ("expected key=value" in shown, "hunter22" in shown) == (True, False), shown

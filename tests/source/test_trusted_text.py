@@ -14,12 +14,12 @@ BEFORE_ANY_HOST = ("inventory/", "run/", "cli/tools/")
 
 REASONS = {
     "the user's own files or input": {
-        "engine/interactive/debugger.py": 1, "engine/interactive/prompts.py": 1, "planning/model/codec.py": 1,
+        "engine/interactive/debugger.py": 1, "engine/interactive/prompts.py": 2, "planning/model/codec.py": 1,
         "playbook/arguments.py": 6, "plugins/callbacks/base.py": 1, "source/vault.py": 2, "source/yaml.py": 1,
         "templating/file_variables.py": 1, "plugins/adapters/vars_plugins.py": 1, "graph/profiles.py": 1,
     },
     "a part or a rewriting of text that the user wrote": {
-        "actions/local/set_stats.py": 1, "engine/batch.py": 1, "explain/assignments.py": 1, "engine/render.py": 1, "graph/preview.py": 1,
+        "actions/local/set_stats.py": 1, "engine/batch.py": 1, "explain/assignments.py": 1, "engine/render.py": 2, "graph/preview.py": 1,
         "source/splitter.py": 1, "templating/conditional.py": 1, "templating/functions.py": 1, "templating/lazy.py": 1,
         "plugins/api/inventory_base.py": 1, "variables/magic.py": 1, "tasks/projections.py": 2,
     },

@@ -186,7 +186,7 @@ class _IniReader:
             if not equals:
                 raise self.error(
                     "ini-host",
-                    f"expected key=value, not '{text}'",
+                    "expected key=value",
                     Origin(self.path, number, start),
                     length=len(text),
                     help="write host variables as key=value, without spaces around '='; quote values that contain "
@@ -206,7 +206,7 @@ class _IniReader:
         if not equals:
             raise self.error(
                 "ini-vars",
-                f"expected key=value, not '{line}'",
+                "expected key=value",  # without the text, which may hold a password
                 Origin(self.path, number, indent + 1),
                 length=len(line),
                 help="write each line of a :vars section as key=value",

@@ -82,6 +82,7 @@ def become(
         pytest.param("printf 'Kennwort: ' >&2; sleep 0.3; printf ''; ask\n" + GRANT, "x", id="odd prompts"),
         pytest.param(f'{RS}[ "$answer" = right ] || exit 1\n{GRANT}', "right", id="sudo-rs"),
         pytest.param('tty -s || { echo "sudo: sorry, you must have a tty to run sudo" >&2; exit 1; }\n' + GRANT, None, id="requiretty"),
+        pytest.param('tty -s || { echo "sudo: Sie müssen ein TTY haben" >&2; exit 1; }\n' + GRANT, None, id="requiretty in German"),
         pytest.param('tty -s || { echo "sudo: sorry, you must have a tty to run sudo" >&2; exit 1; }\nask; [ "$answer" = right ] || exit 1\n' + GRANT, "right", id="requiretty and password"),
     ],
 )  # fmt: skip

@@ -76,8 +76,12 @@ class Sudo:
         return None
 
     def needs_pty(self, output: bytes) -> bool:
-        """Whether sudo complained that it has no terminal, as it does with `Defaults requiretty`."""
-        return re.search(rb"you must have a tty|must be run from a terminal|a terminal is required", output) is not None
+        """Whether sudo complained that it has no terminal, as it does with `Defaults requiretty`.
+
+        Translations of that message keep the word `tty`.
+        """
+        pattern = rb"must have a tty|must be run from a terminal|a terminal is required|(?im:^sudo ?: .{0,200}\btty\b)"
+        return re.search(pattern, output) is not None
 
 
 def _ends_in_prompt(output: bytes) -> bool:

@@ -197,6 +197,20 @@ def load_platform_subclass(cls, *args, **kwargs):  # kept for compatibility with
     return object.__new__(subclass)
 
 
+class _MaskedStream:
+    """Stands for a text stream, and masks the values that the function `secrets` returns."""
+
+    def __init__(self, stream, secrets):
+        self._stream, self._secrets = stream, secrets
+
+    def write(self, text):
+        self._stream.write(remove_values(text, self._secrets()))
+        return len(text)
+
+    def __getattr__(self, name):
+        return getattr(self._stream, name)
+
+
 def heuristic_log_sanitize(data, no_log_values=None):
     """Return `data` with `no_log_values` masked, as well as the passwords in URLs (`user:password@host`)."""
     text = re.sub(r"(://[^/\s:@]*:)[^/\s@]+(@)", r"\g<1>%s\2" % MASK, to_text(data))
@@ -315,6 +329,8 @@ class AnsibleModule(FileAttributes):
         self.params.clear()
         self.params.update(result.validated_parameters)
         self.no_log_values.update(to_native(value) for value in result._no_log_values)
+        if _task_argument("secrets") is not None:  # one of pyplay's tasks, which shows the traceback of a crash
+            sys.stderr = _MaskedStream(sys.stderr, self.__secrets)
         self.aliases.update(result._aliases)
         if result.errors and not self.bypass_checks:
             errors = list(result.errors)
