@@ -175,7 +175,7 @@ class Batch:
         """End the play for `hosts`; a host with an unrescued failure counts as failed."""
         host_list = list(hosts)
         if self.forces_handlers:  # a failed host that only stayed to run forced handlers does not count as failed
-            self.iterator.clear_failures(host_list)
+            self.iterator.clear_failures([host for host in host_list if self.iterator.state(host).pending_handlers])
         self.iterator.finish(host_list)
         for host in host_list:
             self.live.pop(host, None)
