@@ -469,3 +469,43 @@ def test_a_failure_and_a_resume_do_what_one_clean_run_does(plays, failing, broke
 @given(**_CASES)
 def test_many_failures_and_resumes_do_what_one_clean_run_does(plays, failing, broken):
     check_that_resuming_equals_a_clean_run(plays, failing, broken)
+
+
+@pytest.mark.parametrize("broken", ["c", "abc"])
+def test_a_run_once_handler_runs_once(site, broken):
+    handlers = [say("migrate", name="migrate", run_once=True)]
+    site.stop(play(say("configure", notify="migrate"), gate()) | {"handlers": handlers}, broken=broken)
+    site.resume()
+    assert sum(log.count("migrate") for log in (*site.first_log.values(), *site.log().values())) == 1
+    assert site.files("pending-handlers") == []
+
+
+def test_hosts_that_a_limit_holds_back_stay_among_the_plays_hosts(site):
+    site.stop(play(gate(), say("one"), say("{{ ansible_play_hosts | join }}")), broken="abc")
+    site.pyplay("resume", "--limit", "b")
+    assert site.log() == {"b": ["one", "abc"]}
+
+
+def test_batches_keep_their_hosts_if_the_inventory_changes(site):
+    site.stop(play(gate(), say("{{ ansible_play_batch | join }}"), serial=2), broken="ab")
+    inventory = site.root / "hosts"
+    inventory.write_text(
+        "".join(line for line in reversed(inventory.read_text().splitlines(keepends=True)) if line[0] != "a")
+    )
+    site.resume("--yes")
+    assert site.log() == {"b": ["b"], "c": ["c"]}
+
+
+def test_a_computed_name_of_a_vars_file_does_not_stand_for_the_playbook(site):
+    (site.root / "vars").mkdir()
+    (site.root / "vars/x.yml").write_text("a: 1")
+    site.stop(play({"include_vars": "{{ 'x' }}.yml"}, gate()), words=("-l", "a"))
+    site.write(play({"include_vars": "{{ 'x' }}.yml"}, say("corrected", name="gate")))
+    assert site.pyplay("resume", "--discard", "").code == 1
+    site.resume()
+    assert site.log() == {"a": ["corrected"]}
+
+
+def test_ending_a_play_with_forced_handlers_keeps_the_failure_of_a_host_that_has_none(site):
+    site.stop(play(gate(), {"meta": "end_play"}, force_handlers=True), play(say("next")), broken="b")
+    assert site.first_log == {"a": ["next"], "c": ["next"]}

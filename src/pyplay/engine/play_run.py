@@ -140,7 +140,10 @@ class PlayRun:
         check = None
         if play.validate_argspec is not None:
             check = argspec.argspec_task(play, renderer, context.loader, context.read_file)
-        for batch_hosts in batches(in_order, serial, play.origin):
+        present = set(matched)  # the order of a resumed run may name hosts that are gone
+        for places in batches(in_order, serial, play.origin):
+            if not (batch_hosts := [host for host in places if host in present]):
+                continue
             active_hosts = without(batch_hosts, context.failed_hosts.out_of_run)
             context.reporter.play_started(replace(start_event, hosts=tuple(active_hosts)), play.id)
             if not active_hosts:

@@ -251,8 +251,9 @@ def _find(name: str, directories: Sequence[str], subdir: str) -> list[Path]:
     is_pattern = "*" in name
     if not name or "\0" in name or (is_pattern and name.startswith("/")):
         return []
-    # A name that is all wildcards would match the playbooks themselves, so it is looked for only in the subdirectory.
-    subdirs = dict.fromkeys((subdir, "templates", "files", "") if name.strip("*/") else (subdir,))
+    # `*` and `*.yml` would match the playbooks themselves, so they are looked for only in the subdirectory.
+    is_vague = name.lstrip("*/") in ("", ".yml", ".yaml")
+    subdirs = dict.fromkeys((subdir,) if is_vague else (subdir, "templates", "files", ""))
     pattern = "*".join(map(glob.escape, re.split(r"\*+", name)))
     paths: dict[Path, None] = {}
     for root in dict.fromkeys(Path(directory, sub) for directory in directories for sub in subdirs):

@@ -89,7 +89,7 @@ class Journal:
         batched: The hosts of the latest play whose batch has begun.
         answers: The answers to `vars_prompt`, by play address and name.
         private_answers: The keys of the `answers` that must not be stored.
-        orders: The order of the hosts of each play that has an `order`, by play address.
+        orders: The order of the hosts of each play that has `order` or `serial`, by play address.
         delegates: The hosts that tasks were delegated to.
         staged: The tasks that the graph strategy has run inside a block, each with its stage's outermost one.
         rescued: Those of them whose failure is handled within the stage.
@@ -166,8 +166,8 @@ class Journal:
         return self.answers[key]
 
     def host_order(self, play: Play, hosts: list[str]) -> list[str]:
-        """Remember the order, which may be random."""
-        if play.order is not None:
+        """Remember the order, which may be random, and decides the batches."""
+        if play.order is not None or play.serial:
             self.orders[play.address] = hosts
         return hosts
 
@@ -225,6 +225,10 @@ class Journal:
     ) -> None:
         """Notify the handlers of earlier runs that are due."""
         self.pending.meta_reached(iterator, task, hosts, handlers)
+
+    def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
+        """Let the pending handlers know who shares `task`."""
+        return self.pending.run_once_host(task, hosts)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Add an entry for each host."""

@@ -60,6 +60,7 @@ class PendingHandlers:
     ) -> None:
         self._observer, self._save, self._on_run = observer, save, on_run
         self._including: dict[str, Task] = {}  # by host, the handler whose included tasks are running
+        self._sharers: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
         # Handlers from earlier runs that this run has not notified yet.
         self._carried_over: dict[str, dict[str, str]] = {}
         self._pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
@@ -155,6 +156,17 @@ class PendingHandlers:
                 self._including[host] = task
             else:
                 self._remove(host, task)
+            self.served(task, [each for each in self._sharers.pop(task.id, ()) if each != host])
+
+    def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
+        """Remember the `hosts` for which one of them runs `task`."""
+        self._sharers[task.id] = hosts
+        return self._observer.run_once_host(task, hosts)
+
+    def served(self, handler: Task, hosts: Iterable[str]) -> None:
+        """Record that another host has run the `run_once` handler for `hosts`."""
+        for host in hosts:
+            self._remove(host, handler)
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record the host's newly pending handlers."""

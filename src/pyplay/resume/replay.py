@@ -182,9 +182,8 @@ class Replay(Journal):
         return self.answers[key] if key in self.answers else super().prompt(play, entry, ask)
 
     def host_order(self, play: Play, hosts: list[str]) -> list[str]:
-        """Keep the order of the stopped run, and with it the batches."""
-        ranks = {host: rank for rank, host in enumerate(self.orders.get(play.address, ()))}
-        return super().host_order(play, sorted(hosts, key=lambda host: ranks.get(host, len(ranks))))
+        """Keep the order of the stopped run, and with it the batches. A host that is gone keeps its place."""
+        return super().host_order(play, list(dict.fromkeys([*self.orders.get(play.address, ()), *hosts])))
 
     def batch_made(self, batch: Batch) -> None:
         """Take the held hosts out of the batch that have nothing left to replay."""
@@ -194,12 +193,11 @@ class Replay(Journal):
                 self._leave(host)
 
     def _leave(self, host: str) -> None:
-        """Take a held host out of the batch, without a failure."""
+        """Take a held host out of the batch, without a failure. It stays in `ansible_play_hosts`."""
         self._left.add(host)
         if (batch := self.batch) is not None and host in batch.live:
             batch.end_early((host,))
             batch.size = max(1, batch.size - 1)  # the run stops if all the others fail
-            self.context.failed_hosts.ended.add(host)
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -231,6 +229,10 @@ class Replay(Journal):
             return cursor.has_step(key), not self.is_held(host), key in cursor.places, cursor.may_run(key)
 
         chosen = max(hosts, key=claim)
+        super().run_once_host(task, [host for host in hosts if not self.is_held(host)] or [chosen])
+        if self._cursor(chosen).has_step(key):  # as a handler, it has answered what was notified before the stop
+            live = filter(self._is_live, hosts)
+            self.pending.served(task, [host for host in live if handler_key(task) in self._pending_of(host)])
         for host in hosts if self._cursor(chosen).has_step(key) else ():
             if not self._cursor(host).has_step(key):
                 self._cursor(host).places.pop(key, None)  # another host has run it while this one was held

@@ -25,7 +25,9 @@ def find(run: str | None) -> Path:
     names = checkpoint_files.unexpired()
     is_last = run in (None, "last")
     part = checkpoint_files.project_part()
-    found = [name for name in names if part in name][-1:] if is_last else [n for n in names if n.startswith(run or "")]
+    found = (
+        [name for name in names if part in name][-1:] if is_last else [n for n in names if run and n.startswith(run)]
+    )
     if len(found) > 1:
         ids = ", ".join(name.partition(".")[0] for name in found[-10:])
         raise AuthorError.of("no-checkpoint", f"several runs start with '{run}'", help=f"name one of {ids}")
