@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
-from pyplay.remote.module_utils.no_log import texts_in  # pyright: ignore[reportUnknownVariableType]  # host-side code has no full types
+from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.remote.module_utils.options import validate  # pyright: ignore[reportUnknownVariableType]  # host-side code has no full types
 from pyplay.source.shapes import is_list, is_map
 from pyplay.templating.omit import OMIT
@@ -78,7 +78,7 @@ def _no_log_texts(spec: Mapping[str, Any], values: Any) -> Iterator[str]:
         given = [values[key] for key in (name, *(option.get("aliases") or ())) if key in values]
         for value in given or [option.get("default")]:
             if option.get("no_log"):
-                yield from cast("list[str]", texts_in(value))
+                yield from texts_in(value)
             for member in value if is_list(value) else [value]:
                 yield from _no_log_texts(option.get("options") or {}, member)
 

@@ -5,13 +5,13 @@ import os
 REMOTE_TMP = "~/.ansible/tmp"
 SYSTEM_TMPDIRS = ("/var/tmp", "/tmp")
 
-_call = {"places": None, "directory": None}  # of the call that this process is running
+_call: dict = {"places": None, "directory": None}  # of the call that this process is running
 
 
 def places_in(arguments: "dict[str, object]") -> "list[str]":
     """Return `remote_tmp` and then the `system_tmpdirs`, from the raw arguments of a module."""
     system = arguments.get("_ansible_system_tmpdirs") or SYSTEM_TMPDIRS
-    return [arguments.get("_ansible_remote_tmp") or REMOTE_TMP, *system]
+    return [arguments.get("_ansible_remote_tmp") or REMOTE_TMP, *system]  # pyright: ignore[reportReturnType, reportGeneralTypeIssues]  # the controller sends text
 
 
 def make_directory(places: list, prefix: str = "pyplay-", executable: bool = False) -> str:
