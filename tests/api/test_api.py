@@ -125,6 +125,7 @@ def test_every_option_has_an_effect_and_is_in_the_manual():
     assert not [name for name in names if f"`{name}`" not in MANUAL]
 
 
+@pytest.mark.long
 def test_a_stopped_run_is_resumed_by_its_id(tmp_path):
     events = []
     stopped = api.run("site.yml", inventory="hosts", extra_vars={"port": 0})

@@ -138,6 +138,7 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
 ]
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize("name", FAMILIES)
 def test_the_life_cycle_of_an_account(module: RunModule, family: Callable[[str], Path], name: str) -> None:
     top = family(name)

@@ -56,7 +56,6 @@ def test_the_checkouts_settings_apply_and_only_this_machine_is_managed(origin):
     assert (done.code, done.out.count("ran "), f"ran {socket.gethostname()}" in done.out) == (0, 1, True), done
 
 
-@pytest.mark.needs("ssh-keygen")
 def test_a_group_with_this_machines_name_is_not_this_machine(origin):
     site = play("{{ inventory_hostname }} within {{ ansible_limit }}").replace("localhost", "all")
     origin.commit({"hosts": f"localhost\n[{socket.gethostname().partition('.')[0]}]\nother", "site.yml": site})
@@ -64,6 +63,7 @@ def test_a_group_with_this_machines_name_is_not_this_machine(origin):
     assert (done.code, done.out.count("ran "), "ran localhost within localhost," in done.out) == (0, 1, True), done
 
 
+@pytest.mark.needs("ssh-keygen")
 def test_only_a_signed_commit_runs_under_verify_commit(pyplay, origin):
     for words in (["--verify-commit"], ["--verify-commit", "--force"]):
         refused = origin.pull(*words)

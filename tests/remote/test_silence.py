@@ -92,6 +92,7 @@ def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -
     drive(go())
 
 
+@pytest.mark.sweep(2)
 @pytest.mark.parametrize("controller", ["awake", "gone", "was suspended"])
 def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str) -> None:
     async def go() -> None:

@@ -457,6 +457,7 @@ def check_that_resuming_equals_a_clean_run(plays, failing, broken):
 _CASES = {"plays": _PLAYS, "failing": st.integers(0, 20), "broken": st.sets(st.sampled_from("abc"), min_size=1)}
 
 
+@pytest.mark.long
 @settings(max_examples=3)
 @example(plays=[(0, ["plain", "once", "register"])], failing=2, broken={"b"})
 @given(**_CASES)

@@ -96,6 +96,7 @@ BREACHES = {
 }
 
 
+@pytest.mark.sweep(3)
 @pytest.mark.parametrize(("body", "reason"), BREACHES.values(), ids=BREACHES)
 def test_a_breach_of_the_protocol_ends_the_call_with_its_reason(tmp_path: Path, body: str, reason: str) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
@@ -109,6 +110,7 @@ def test_the_first_call_of_a_lane_cannot_be_barred(tmp_path: Path) -> None:
         call_it(tmp_path, "called()\nout(frame(BARRED, 1))", PipelinePlace(1))
 
 
+@pytest.mark.long
 def test_frames_for_a_cancelled_call_are_ignored(tmp_path: Path) -> None:
     body = (
         f'called()\nout(frame(OUT, 1, None, b"x" * 9))\nwait_for(CANCEL)\nout(frame(OUT, 1, None, b"x"))\nout({DONE})'

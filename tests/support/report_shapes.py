@@ -119,7 +119,7 @@ def plan_and_prune(ledger: SqlLedger, steps: Sequence[Step]) -> int:
     plan, _ = compare_with_ledger(plan, ledger, ())
     project = SimpleNamespace(
         loader=SimpleNamespace(tasks={}, plays={}, roles={}),  # the recorded tasks were deleted
-        inventory=SimpleNamespace(parsed={}),
+        inventory=SimpleNamespace(parsed={}, vars_files=[]),
         options=SimpleNamespace(limit=None),
     )
     remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, covers=bool, is_limited=False))

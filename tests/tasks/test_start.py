@@ -33,6 +33,7 @@ def call(name, args, library=(), **options):
 
 
 @pytest.mark.parametrize("task", ["raw: sleep 600 & echo $!; printf e >&2", "script: start.sh"])
+@pytest.mark.needs("ps")
 def test_a_task_ends_with_its_process_and_the_server_goes_on(bench, tmp_path, task):
     (tmp_path / "start.sh").write_text("#!/bin/sh\nsleep 600 & echo $!; printf e >&2\n")
     bench.variables["ansible_remote_tmp"] = str(tmp_path / "tmp")
@@ -87,6 +88,7 @@ def test_a_command_can_get_a_terminal_at_which_nobody_types(terminal):
 
 
 @pytest.mark.parametrize("name", ["shell", "program"])
+@pytest.mark.needs("ps")
 def test_the_end_of_a_terminal_does_not_end_a_server(tmp_path, name):
     line = """sleep 600 >/dev/null 2>&1 & echo '{"stdout": '$!'}'"""
     write_module(tmp_path, "program", f"#!/bin/sh\n{line}")

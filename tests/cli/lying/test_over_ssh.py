@@ -94,6 +94,7 @@ def test_no_task_is_sent_past_a_failure(site: Site) -> None:
     assert not site.heard("wombat")
 
 
+@pytest.mark.long
 def test_a_built_in_module_returns_only_its_own_facts(site: Site) -> None:
     foreign = """#!/bin/sh\necho '{"ansible_facts": {"own": 1}}'"""
     site.pyplay.write({"group_vars/all": "source: mine", "library/own": foreign, "library/pacman": foreign})
@@ -122,6 +123,7 @@ def test_a_built_in_module_returns_only_its_own_facts(site: Site) -> None:
     assert "they are ignored: 'source', 'packages'" in done.err
 
 
+@pytest.mark.long
 def test_an_action_on_destroy_stays_data_forges_no_line_and_has_a_time_limit(site: Site) -> None:
     site.tasks("""
     - {ping: {}, register: lied}
@@ -163,6 +165,7 @@ def test_a_host_records_nothing_for_another_machine(site: Site) -> None:
     assert "delegate_to is not a host" in done.out
 
 
+@pytest.mark.long
 def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_the_ledger(site: Site) -> None:
     site.tasks("""
     - copy: {dest: ~/kept, content: new}
@@ -233,6 +236,7 @@ def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, k
     assert site("ledger list").out.count("demo2:path:") == 3
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 6))])
 def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: int) -> None:
     site.tasks("""

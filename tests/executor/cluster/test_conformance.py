@@ -133,6 +133,7 @@ def run(request, pyplay, inventory):
     return pyplay
 
 
+@pytest.mark.long
 def test_files_variables_plugins_and_the_controller(run):
     run.write(PROJECT)
     (run.root / "files/secret.txt").write_text(encrypt(b"open-the-door", VaultSecret("", b"sesame")))

@@ -68,6 +68,7 @@ def test_a_login_from_a_result_reaches_a_plugin_only_as_a_plain_name(
     assert refusal in done.out
 
 
+@pytest.mark.long
 def test_action_plugins_run_unmodified(project: CommandLine) -> None:
     passes(project, "actions.yml", "idioms.yml", *LOCAL)
 
