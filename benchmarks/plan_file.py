@@ -24,7 +24,7 @@ from pyplay.planning.model.steps import Call, Step, Verdict
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.render.document import document_of
 from pyplay.planning.snapshot.recorder import Recorder
-from pyplay.source.sealing import Key
+from pyplay.source.user_key import Key
 
 RESOURCES = 300
 

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from pyplay.ledger.codec import Codec
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.receipts import call_digest
-from pyplay.source.sealing import Key
+from pyplay.source.user_key import Key
 
 CODEC = Codec(LedgerKey(partial(Key, b"k" * 32)))
 TEXTS = st.sampled_from(["", "a", "b", "1", "True", "None", "[1]", "\udc80"])

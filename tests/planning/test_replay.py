@@ -14,7 +14,7 @@ import pytest
 
 from pyplay.planning.file.archive import read_archive
 from pyplay.planning.file.plan_file import read_proposal
-from pyplay.source.sealing import find_key
+from pyplay.source.user_key import find_key
 from pyplay.source.vault import VaultSecret, encrypt
 
 if TYPE_CHECKING:

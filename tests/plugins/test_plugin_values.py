@@ -7,7 +7,7 @@ import pytest
 
 from pyplay.plugins.api.values import transform_to_native_types
 from pyplay.source.vault import VaultSecret, encrypt
-from pyplay.templating.sealed import DecryptedText
+from pyplay.templating.vault_values import DecryptedText
 
 TOOLS = "collections/ansible_collections/acme/tools"
 HANDLE = """

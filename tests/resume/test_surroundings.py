@@ -5,7 +5,7 @@ import zlib
 import pytest
 from stopping_site import gate, play, say
 
-from pyplay.source.sealing import find_key
+from pyplay.source.user_key import find_key
 
 WHERE = say("{{ ansible_host }}")
 

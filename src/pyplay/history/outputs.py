@@ -8,13 +8,13 @@ import os
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.sealing import BrokenSealError, ensure_key, find_key
+from pyplay.source.user_key import BrokenSealError, ensure_key, find_key
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.source.sealing import Key
+    from pyplay.source.user_key import Key
 
 _PURPOSE = "history"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.source.sealing import BrokenSealError, Key
+from pyplay.source.user_key import BrokenSealError, Key
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:

@@ -17,7 +17,7 @@ from pyplay.ledger.projects import is_project_root, project_name, project_root
 from pyplay.ledger.store.connect import connect
 from pyplay.source.ownership import other_owner
 from pyplay.source.paths import LEDGER_PATH, directories_with_ledger, exists
-from pyplay.source.sealing import Key, ensure_key
+from pyplay.source.user_key import Key, ensure_key
 from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import dataclass
 

@@ -80,7 +80,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[Mapping[s
             made = _make(project, console, destroy=request.destroy)
             return making.describe(project, made, brief=request.brief and not project.options.verbosity), console
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
-    from pyplay.source.sealing import ensure_key  # noqa: PLC0415
+    from pyplay.source.user_key import ensure_key  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
@@ -165,7 +165,7 @@ def propose(
 def restore(path: str) -> Proposal:
     """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
     from pyplay.planning.file.plan_file import read_proposal  # noqa: PLC0415
-    from pyplay.source.sealing import find_key  # noqa: PLC0415
+    from pyplay.source.user_key import find_key  # noqa: PLC0415
 
     return read_proposal(path, find_key(os.environ))
 

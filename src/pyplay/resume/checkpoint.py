@@ -23,7 +23,7 @@ from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.resume import checkpoint_files
 from pyplay.resume.pending_files import write_private
-from pyplay.source.sealing import BrokenSealError, ensure_key, find_key
+from pyplay.source.user_key import BrokenSealError, ensure_key, find_key
 from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import dataclass, replace
 

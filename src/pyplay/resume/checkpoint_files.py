@@ -77,7 +77,7 @@ def tidy(succeeded: Project | None = None) -> None:
 
 def _keyed_digest(text: str) -> str:
     """Return a digest from which a secret in `text` cannot be guessed. Without a key, there are no checkpoints."""
-    from pyplay.source.sealing import find_key  # noqa: PLC0415  # only if there are checkpoints
+    from pyplay.source.user_key import find_key  # noqa: PLC0415  # only if there are checkpoints
 
     try:
         key = find_key(os.environ)

@@ -24,8 +24,8 @@ from pyplay.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.templating import errors
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.omit import OMIT
-from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import Undefined, UndefinedUse
+from pyplay.templating.vault_values import Sealed
 from pyplay.templating.views import VIEW, View
 
 if TYPE_CHECKING:

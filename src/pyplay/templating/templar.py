@@ -27,11 +27,11 @@ from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
-from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, deferred_error
 from pyplay.templating.values import UnstorableError, finish
+from pyplay.templating.vault_values import DecryptedText, Sealed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

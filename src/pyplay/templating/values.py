@@ -26,9 +26,9 @@ from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
-from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import MissingElse, Undefined
+from pyplay.templating.vault_values import DecryptedText, Sealed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable

@@ -10,7 +10,7 @@ import pytest
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.file.archive import check_destination, read_archive, write_archive
-from pyplay.source.sealing import Key, ensure_key, find_key
+from pyplay.source.user_key import Key, ensure_key, find_key
 
 if TYPE_CHECKING:
     from pathlib import Path

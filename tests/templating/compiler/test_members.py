@@ -14,8 +14,8 @@ from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import VarsView
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.omit import OMIT
-from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.undefined import MissingElse, Undefined
+from pyplay.templating.vault_values import DecryptedText, Sealed
 from pyplay.variables.hostvars import HostVars
 
 if TYPE_CHECKING:

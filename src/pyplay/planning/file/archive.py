@@ -17,8 +17,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.paths import is_file
-from pyplay.source.sealing import KEY_FILE_VARIABLE, KEY_VARIABLE, BrokenSealError, Key
 from pyplay.source.shapes import is_map
+from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, BrokenSealError, Key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

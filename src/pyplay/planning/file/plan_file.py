@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.planning.model.proposal import Proposal
-    from pyplay.source.sealing import Key
+    from pyplay.source.user_key import Key
 
 
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:

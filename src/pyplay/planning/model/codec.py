@@ -24,9 +24,9 @@ from pyplay.planning.model.values import Pending
 from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.startup.dataclass import dataclass
-from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.secrecy.short import SecretPair
 from pyplay.templating.secrets import DerivedWord, SecretWord
+from pyplay.templating.vault_values import DecryptedText
 
 _TAG, _ROW, _TUPLE = _MARKS = "$", "@", "()"
 _SCALARS = frozenset({str, int, float, bool, type(None)})

@@ -19,7 +19,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.planning.predict.journal import Journal
+    from pyplay.planning.predict.forecast_log import Journal
     from pyplay.playbook.model import Task
 
 

@@ -14,7 +14,7 @@ from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
-from pyplay.planning.predict.journal import Journal
+from pyplay.planning.predict.forecast_log import Journal
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.with_ledger import plan_with_ledger
 from pyplay.planning.record.pending_handlers import PendingNotifications

@@ -19,7 +19,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Verdict
 from pyplay.planning.predict.current_values import CurrentValues
-from pyplay.planning.predict.journal import Journal, variables_of
+from pyplay.planning.predict.forecast_log import Journal, variables_of
 from pyplay.planning.predict.lookups import PlannedLookups
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about

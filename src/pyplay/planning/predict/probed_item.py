@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
     from pyplay.ledger.resources.model import Resource
-    from pyplay.planning.predict.journal import Journal
+    from pyplay.planning.predict.forecast_log import Journal
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 

@@ -9,7 +9,7 @@ from pyplay.diagnostics.model import Diagnostic
 from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError
-from pyplay.source.sealing import KEY_FILE_VARIABLE, KEY_VARIABLE
+from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

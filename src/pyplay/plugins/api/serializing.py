@@ -16,7 +16,7 @@ from pyplay.templating.atoms import AtomList
 from pyplay.templating.context import NameView
 from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import LazyList, LazyMap
-from pyplay.templating.sealed import DecryptedText
+from pyplay.templating.vault_values import DecryptedText
 
 
 class AnsibleJSONEncoder(json.JSONEncoder):

@@ -16,8 +16,8 @@ from pyplay.plugins.api.text import shipped
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.vault import Secret, VaultText
 from pyplay.templating.filters.merging import merge
-from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.values import plain
+from pyplay.templating.vault_values import DecryptedText
 
 boolean = shipped("parsing.convert_bool").boolean
 

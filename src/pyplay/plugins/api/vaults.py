@@ -9,7 +9,7 @@ from pyplay.plugins.api.errors import AnsibleVaultError
 from pyplay.plugins.api.text import to_bytes, to_text
 from pyplay.source import vault
 from pyplay.source.vault import VaultText, is_vault_text
-from pyplay.templating.sealed import DecryptedText
+from pyplay.templating.vault_values import DecryptedText
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -26,9 +26,9 @@ from pyplay.templating.compiler.replayed import make_replayable
 from pyplay.templating.guarded import guard
 from pyplay.templating.identity import identified
 from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
-from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
+from pyplay.templating.vault_values import Sealed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -12,7 +12,7 @@ from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, de
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, type_name
 from pyplay.templating.marks import lazy
-from pyplay.templating.sealed import Sealed
+from pyplay.templating.vault_values import Sealed
 
 _LABEL = "filter_default"
 

@@ -11,7 +11,7 @@ from jinja2 import Undefined
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_lazy_sequence, is_mapping, raise_undefined, short_repr, type_name
-from pyplay.templating.sealed import DecryptedText
+from pyplay.templating.vault_values import DecryptedText
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -14,7 +14,7 @@ from pyplay.source.vault import Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined
 from pyplay.templating.marks import lazy
-from pyplay.templating.sealed import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Sealed
 
 KINDS: dict[str, tuple[type, ...]] = {
     "Origin": (Trusted, SourceMap, SourceList),

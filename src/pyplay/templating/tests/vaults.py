@@ -11,7 +11,7 @@ from pyplay.source.vault import HEADER, Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, short_repr
 from pyplay.templating.marks import lazy
-from pyplay.templating.sealed import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Sealed
 
 
 @lazy
