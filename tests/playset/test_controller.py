@@ -13,7 +13,7 @@ import pytest
 from playset_site import numbered
 
 from pyplay.playset.rollout.orders import Order
-from pyplay.playset.rollout.state import Outcome
+from pyplay.playset.rollout.state import JobEnd
 from pyplay.playset.rollout.transitions import recover, refresh
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
 from pyplay.playset.sync.store import RolloutStore
@@ -29,7 +29,7 @@ class Jobs:
         assert self.host.acquire(blocking=False)
         self.on_job(f"{member.job} {member.name}")
         self.host.release()
-        return Outcome()
+        return JobEnd()
 
     def cancel(self):
         pass

@@ -12,7 +12,7 @@ from playset_site import INVENTORY, numbered, read_until
 from pyplay.playset.cleanup import clean_up
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
-from pyplay.playset.rollout.state import Health, Job, Outcome
+from pyplay.playset.rollout.state import Health, Job, JobEnd
 from pyplay.playset.rollout.transitions import refresh
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
 
@@ -38,7 +38,7 @@ class Jobs:
 
     def run(self, playset, member):
         self.on_job(member)
-        return Outcome()
+        return JobEnd()
 
 
 def controller_of(project, jobs, emit=lambda *_: None):
@@ -144,7 +144,7 @@ def test_status_shows_commits_and_notices_changes(site):
 def test_a_revision_whose_sync_failed_is_not_shown_as_live(site):
     class FailingJobs:
         def run(self, playset, member):
-            return Outcome(Health.DEGRADED, "a task failed", final=True)
+            return JobEnd(Health.DEGRADED, "a task failed", final=True)
 
     def fail(release):
         site.define(numbered(1, release=release))

@@ -21,7 +21,7 @@ from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.schedule import schedule
-from pyplay.playset.rollout.state import Health, Job, Outcome, Override, Phase, Rollout
+from pyplay.playset.rollout.state import Health, Job, JobEnd, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import desire, finish, recover, refresh, remove
 from pyplay.playset.rollout.verdict import OverallStatus, verdict
 from pyplay.playset.sync import store
@@ -111,7 +111,7 @@ class World:
             self.seen_healthy.setdefault(name, (self.on_hosts[name], self.now))
         elif member.job is Job.CHECK:
             self.seen_healthy.pop(name, None)
-        self.rollout = finish(self.rollout, self.playset, name, Outcome(health, "why"), self.now)
+        self.rollout = finish(self.rollout, self.playset, name, JobEnd(health, "why"), self.now)
 
     def settle(self, **failing):
         """Run until nothing is left to do; `check={"a1": BAD}` makes jobs fail. Return the synced or destroyed applications."""

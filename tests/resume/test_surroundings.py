@@ -87,7 +87,7 @@ def test_no_password_of_the_environment_is_stored(site):
     site.stop(play(check), TOKEN="hunter-4", PYPLAY_LEDGER="never", **secrets)
     (path,) = site.files("checkpoints")
     key = find_key(site.pyplay.environ).derive("checkpoint")
-    content = zlib.decompress(key.unseal(path.read_bytes().partition(b"\n")[2], path.name.partition(".")[0]))
+    content = zlib.decompress(key.decrypt(path.read_bytes().partition(b"\n")[2], path.name.partition(".")[0]))
     assert (b"postgresql://me@127" in content, b"hunter" in content) == (True, False)
     assert "the setting ledger_url held a password" in site.refusal(TOKEN="hunter-4")
     site.resume(TOKEN="hunter-4", PYPLAY_LEDGER_URL=ledger.replace("hunter", "new"))

@@ -23,7 +23,7 @@ from pyplay.ledger.writer import Writer
 from pyplay.planning.model.basis import compare_with_ledger
 from pyplay.planning.model.codec import encode
 from pyplay.planning.model.forecast import Effect, Forecast
-from pyplay.planning.model.removals import Orphans, Outcome, Status
+from pyplay.planning.model.removals import Orphans, RemovalAnswer, Status
 from pyplay.planning.model.replacements import Replacement
 from pyplay.planning.model.reports import reports_of
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
@@ -128,7 +128,7 @@ def plan_and_prune(ledger: SqlLedger, steps: Sequence[Step]) -> int:
     keep_shared(removals, ["h", "alias"], ledger.entries, plan)
     in_reverse(removals, [("a", "b"), ("b", "a")])
     list(check_removals(removals, entries, "prune"))
-    outcome = Outcome(Status.LEFT, needed_by=("/other",))
+    outcome = RemovalAnswer(Status.LEFT, needed_by=("/other",))
     batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals])
     plan = Plan(hosts=plan.hosts, orphans=Orphans(removals=tuple(removals)))
     document_of(plan, str, str)

@@ -14,7 +14,7 @@ from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.inventory.model import Inventory
 from pyplay.playbook.model import Role
 from pyplay.source.text import Trusted
-from pyplay.variables.codec import Codec
+from pyplay.variables.codec import ValueCodec
 from pyplay.variables.log import Delta, LogReader, LogWriter
 from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
@@ -46,7 +46,7 @@ class Run:
             Store(inventory, log=LogReader(self.log.fd)),
             environment=bench.environment,
         )
-        known = SharedTasks(tasks, {1: self.play}, Codec([self.play], [], tasks.values()))
+        known = SharedTasks(tasks, {1: self.play}, ValueCodec([self.play], [], tasks.values()))
         setup = WorkerSetup(
             options=bench.options, settings=bench.settings, variables=variables, environment=bench.environment, shared_tasks=known,
             search=bench.builder.search, log=self.log.fd,

@@ -14,7 +14,7 @@ from pyplay.diagnostics.model import Origin
 from pyplay.source.text import SourceList, SourceMap, Trusted, origin_of
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 from pyplay.templating.omit import OMIT
-from pyplay.variables.codec import Codec, UnknownReferenceError, decode, encode
+from pyplay.variables.codec import UnknownReferenceError, ValueCodec, decode, encode
 
 ORIGINS = st.none() | st.builds(Origin, st.text(max_size=5), st.integers(0, 9), st.integers(0, 9))
 LEAVES = (
@@ -77,7 +77,7 @@ def test_vault_text_stays_sealed_and_opens() -> None:
 def test_an_object_that_the_other_side_knows_is_sent_by_its_id(world: Any) -> None:
     role = world.new_role("r", tasks=[])
     task = world.new_task(role=role)
-    ours, theirs = Codec([world.play], [], [task]), Codec([world.play], [role], [task])
+    ours, theirs = ValueCodec([world.play], [], [task]), ValueCodec([world.play], [role], [task])
     back = theirs.decode(ours.encode({"task": task, "role": role, "play": world.play}))
     assert back["task"] is task
     assert back["role"] is role
@@ -85,7 +85,7 @@ def test_an_object_that_the_other_side_knows_is_sent_by_its_id(world: Any) -> No
 
 
 def test_an_unknown_object_is_sent_in_full_once(world: Any) -> None:
-    ours, theirs = Codec([world.play]), Codec([world.play])
+    ours, theirs = ValueCodec([world.play]), ValueCodec([world.play])
     role = world.new_role("r", vars=SourceMap({"x": Trusted("{{ y }}")}))
     task = world.new_task(role=role, args={"msg": Trusted("{{ x }}", Origin("t.yml", 1, 2))})
     later = world.new_task(role=role)
@@ -99,9 +99,9 @@ def test_an_unknown_object_is_sent_in_full_once(world: Any) -> None:
 
 
 def test_an_id_that_was_never_sent_is_an_error(world: Any) -> None:
-    data = Codec([], [], [world.task]).encode(world.task)
+    data = ValueCodec([], [], [world.task]).encode(world.task)
     with pytest.raises(UnknownReferenceError, match=str(world.task.id)):
-        Codec().decode(data)
+        ValueCodec().decode(data)
     with pytest.raises(UnknownReferenceError):
         decode(data)
 

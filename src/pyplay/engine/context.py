@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-class Variables(Protocol):
+class TemplarSource(Protocol):
     """The part of the variable manager that the engine uses to render templates."""
 
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
@@ -145,7 +145,7 @@ class Observer:
         del iterator, task
         return hosts
 
-    def meta_failure(self, variables: Variables, play: Play, task: Task, host: str) -> TaskResult | None:
+    def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
         """Return a result with which `host` fails at the meta task before its conditions decide, or None."""
         del variables, play, task, host
         return None
@@ -224,7 +224,7 @@ class RunContext:
     options: RunOptions
     settings: Settings
     inventory: Inventory
-    variables: Variables
+    variables: TemplarSource
     loader: Loader
     pool: Executor
     recorder: Recorder

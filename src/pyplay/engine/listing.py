@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pyplay.config.options import RunOptions
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
 
@@ -53,7 +53,7 @@ _HOSTLESS_KEYWORDS = (
 """The play keywords that can be rendered without a host."""
 
 
-def check_plays(plays: Iterable[Play], variables: Variables) -> None:
+def check_plays(plays: Iterable[Play], variables: TemplarSource) -> None:
     """Render each play's host-independent keywords, as a run would. Raises AuthorError at the first error."""
     for play in plays:
         renderer = Renderer(variables, play)
@@ -63,7 +63,7 @@ def check_plays(plays: Iterable[Play], variables: Variables) -> None:
 
 
 def list_plays(
-    plays: Iterable[Play], inventory: Inventory, variables: Variables, options: RunOptions
+    plays: Iterable[Play], inventory: Inventory, variables: TemplarSource, options: RunOptions
 ) -> Iterator[ListedPlay]:
     """Yield the listing of each play. Raises InventoryError for an invalid pattern."""
     for number, play in enumerate(plays, 1):

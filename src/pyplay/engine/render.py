@@ -19,7 +19,7 @@ from pyplay.templating.syntax import is_template
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.playbook.model import Play, Task
     from pyplay.templating.templar import Templar
 
@@ -29,7 +29,7 @@ _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 class Renderer:
     """Renders the raw values of one play. If a method is given no host, only extra vars and play vars are visible."""
 
-    def __init__(self, variables: Variables, play: Play) -> None:
+    def __init__(self, variables: TemplarSource, play: Play) -> None:
         self._variables, self._play = variables, play
 
     def value(self, raw: Any, host: str | None = None, task: Task | None = None) -> Any:

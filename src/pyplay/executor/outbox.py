@@ -16,7 +16,7 @@ from pyplay.source import inputs
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.executor.wire import Codec
+    from pyplay.executor.wire import MessageCodec
     from pyplay.templating.secrets import SecretTexts
 
 _BATCH_SECONDS = 0.004
@@ -35,7 +35,7 @@ class Outbox:
     def __init__(
         self,
         writer: asyncio.StreamWriter,
-        codec: Codec,
+        codec: MessageCodec,
         secrets: SecretTexts,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:

@@ -9,7 +9,7 @@ from pyplay.executor.wire import Define
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.executor.wire import Codec
+    from pyplay.executor.wire import MessageCodec
     from pyplay.playbook.model import Play, Role, Task
 
 
@@ -24,7 +24,7 @@ class SharedTasks:
         self,
         tasks: dict[int, Task],
         plays: dict[int, Play],
-        codec: Codec,
+        codec: MessageCodec,
         *,
         on_role: Callable[[str], object] | None = None,
     ) -> None:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Role, Task
 
 
-class Codec(Protocol):
+class MessageCodec(Protocol):
     """Serializes messages, preserving trusted strings, origins, vault values and `omit`. See `variables.codec`."""
 
     def encode(self, value: Any) -> bytes:

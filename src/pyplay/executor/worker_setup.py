@@ -24,7 +24,7 @@ from pyplay.tasks.evaluate import GuardedLookups
 from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.task_run import RunMode
 from pyplay.templating.secrets import SecretTexts
-from pyplay.variables.codec import Codec
+from pyplay.variables.codec import ValueCodec
 from pyplay.variables.fact_cache import fact_cache
 from pyplay.variables.log import LogReader
 from pyplay.variables.manager import VariableManager
@@ -142,7 +142,7 @@ def setup_of(
         shared_tasks=SharedTasks(
             tasks,
             plays,
-            Codec(plays.values(), roles.values(), tasks.values()),
+            ValueCodec(plays.values(), roles.values(), tasks.values()),
             on_role=add_role,
         ),
         search=services.search,

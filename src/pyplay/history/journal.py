@@ -30,7 +30,7 @@ def journal_paths(state: str) -> list[Path]:
         return []
 
 
-class Journal:
+class JournalFile:
     """Writes the journal of the run `run_id`. After the first error, which is kept in `error`, it writes nothing."""
 
     def __init__(self, state: str, run_id: str) -> None:

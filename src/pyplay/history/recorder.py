@@ -8,7 +8,7 @@ from time import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.events import Reporter
-from pyplay.history.journal import Journal
+from pyplay.history.journal import JournalFile
 from pyplay.report.diffs import diff_text
 from pyplay.report.failures import failure_reason
 from pyplay.report.lines import item_label
@@ -79,7 +79,7 @@ class HistoryRecorder(Reporter):
     def _run(self) -> _StartedRun:
         if self._started is None:
             head = self._describe()
-            self._started = _StartedRun(head, Journal(self._state, head.id))
+            self._started = _StartedRun(head, JournalFile(self._state, head.id))
             playbooks = json.dumps([self._name(path) for path in head.playbooks])
             command, directory, user = map(self._name, (head.command, head.directory, head.user))
             row = head.id, head.kind, command, playbooks, directory, user, head.revision
@@ -177,9 +177,9 @@ class HistoryRecorder(Reporter):
             texts[part] = texts.get(part, "") + self._mask(text)
 
     def _add_output(self, result: int, texts: Mapping[str, str]) -> None:
-        if sealed := self._run.outputs.seal({part: printable(_shorten(text)) for part, text in texts.items()}):
-            self._room -= len(sealed)
-            self._run.journal.add("outputs", result, sealed)
+        if encrypted := self._run.outputs.encrypt({part: printable(_shorten(text)) for part, text in texts.items()}):
+            self._room -= len(encrypted)
+            self._run.journal.add("outputs", result, encrypted)
 
     def reverted(self, host: str, name: str, action: str, resources: Iterable[Sequence[str]], failure: str) -> None:
         """Record the step `name` of a destroy, undo or prune. It has changed `resources`, or has a `failure`.
@@ -235,7 +235,7 @@ class HistoryRecorder(Reporter):
 
 
 class _StartedRun:
-    def __init__(self, head: RunHead, journal: Journal) -> None:
+    def __init__(self, head: RunHead, journal: JournalFile) -> None:
         self.head, self.journal = head, journal
         self._outputs: Outputs | None = None
 

@@ -17,7 +17,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from pyplay.ledger.codec import Codec
+    from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import ChangeRecord, Document, Entry, Holder, Key
 
 
@@ -29,7 +29,7 @@ class Transaction:
         put: The entries and documents to store. Each carries the version that was read, to detect conflicts.
         remove: The entries and documents to delete. They are deleted before `put` is stored.
         changes: The records to append to the history. Each belongs to the run that `record.entry.run` names.
-        blobs: The results of `Codec.arguments` and `Codec.content`, by digest.
+        blobs: The results of `RowCodec.arguments` and `RowCodec.content`, by digest.
         removed_blobs: The digests of the blobs to delete. Nothing else may refer to them.
         durable: Whether the write must survive a power cut. Otherwise it only survives a crash of the process.
     """
@@ -49,7 +49,7 @@ class Ledger(Protocol):
     """
 
     workspace: str
-    codec: Codec
+    codec: RowCodec
 
     def lineage(self) -> str:
         """Return the random id that the workspace got at its first write, or "" if it was never written to."""

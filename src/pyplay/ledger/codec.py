@@ -1,6 +1,6 @@
 """Convert entries, module arguments and undo data to and from the JSON that the database stores.
 
-Secret values are *sealed*: encrypted and authenticated with the user's key. A value that was sealed with a different
+Secret values are encrypted and authenticated with the user's key. A value that was encrypted with a different
 key is read as `Unreadable`, and is written back unchanged.
 
 An *entry* describes one resource, and a *claim* one task that manages it (see `model.py`). A *body* is the JSON in a
@@ -53,26 +53,26 @@ _SENSITIVE_FIELDS = ("address", "item", "name", "title", "route", "lifecycle", "
 _ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
-class Sealer(Protocol):
+class Cipher(Protocol):
     """Encrypts and signs data with the ledger's key."""
 
     def digest(self, data: bytes) -> str:
         """Return the HMAC of `data`."""
         ...
 
-    def seal(self, data: bytes) -> bytes:
+    def encrypt(self, data: bytes) -> bytes:
         """Return `data` encrypted and authenticated."""
         ...
 
-    def unseal(self, sealed: bytes) -> bytes | None:
-        """Return the decrypted data, or None if it was sealed with another key."""
+    def decrypt(self, encrypted: bytes) -> bytes | None:
+        """Return the decrypted data, or None if it was encrypted with another key."""
         ...
 
 
-class Codec:
+class RowCodec:
     """Encodes and decodes rows. `key` is not used until a secret value or a keyed digest is needed."""
 
-    def __init__(self, key: Sealer) -> None:
+    def __init__(self, key: Cipher) -> None:
         self._key = key
 
     def digest(self, value: Any, *, secret: bool) -> str:
@@ -94,8 +94,8 @@ class Codec:
         return type(self), (self._key,)  # a hasher cannot be pickled
 
     def arguments(self, arguments: Mapping[str, Any], secret: Collection[str]) -> tuple[str, bytes]:
-        """Return the digest and the blob for a call's arguments. The arguments named in `secret` are sealed."""
-        blob = dumps([self._seal_members(arguments, secret), sorted(secret)]).encode()
+        """Return the digest and the blob for a call's arguments. The arguments named in `secret` are encrypted."""
+        blob = dumps([self._encrypt_members(arguments, secret), sorted(secret)]).encode()
         return self.arguments_digest(arguments, secret), blob
 
     def arguments_digest(self, arguments: Mapping[str, Any], secret: Collection[str]) -> str:
@@ -105,40 +105,40 @@ class Codec:
     def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:
         """Return the arguments of a blob, and the names of the secret ones."""
         stored, secret = json.loads(blob)
-        return self._unseal_members(stored, secret), secret
+        return self._decrypt_members(stored, secret), secret
 
     def content(self, data: bytes, in_clear: bytes = b"") -> tuple[str, bytes]:
-        """Seal the undo data `data`, and return its digest and blob.
+        """Encrypt the undo data `data`, and return its digest and blob.
 
         `in_clear` is a single line that is stored unencrypted, as a fallback in case the key is lost.
         """
         head = in_clear and _IN_CLEAR + in_clear + b"\n"
-        return self._key.digest(b"content\0" + head + data)[:32], head + self._key.seal(zlib.compress(data))
+        return self._key.digest(b"content\0" + head + data)[:32], head + self._key.encrypt(zlib.compress(data))
 
     def read_content(self, blob: bytes) -> bytes | None:
         """Return a blob's content.
 
-        If the blob was sealed with another key, return its unencrypted line instead, or None if it has no such line.
+        If the blob was encrypted with another key, return its unencrypted line instead, or None if it has no such line.
         """
         in_clear = None
         if blob.startswith(_IN_CLEAR):
             in_clear, _, blob = blob.removeprefix(_IN_CLEAR).partition(b"\n")
-        packed = self._key.unseal(blob)
+        packed = self._key.decrypt(blob)
         return in_clear if packed is None else zlib.decompress(packed)
 
     def can_decrypt(self, blob: bytes) -> bool:
-        """Whether a blob from `content` was sealed with this key."""
-        return self._key.unseal(blob.partition(b"\n")[2] if blob.startswith(_IN_CLEAR) else blob) is not None
+        """Whether a blob from `content` was encrypted with this key."""
+        return self._key.decrypt(blob.partition(b"\n")[2] if blob.startswith(_IN_CLEAR) else blob) is not None
 
     def entry(self, entry: Entry) -> tuple[str, dict[str, Any]]:
         """Return the name under which `entry` is stored within its scope and kind, and its body.
 
-        If the resource's identity is secret, the name is a placeholder, and the real identity is sealed in the body.
+        If the resource's identity is secret, the name is a placeholder, and the real identity is encrypted in the body.
         """
         body = {name: value for name in _ENTRY_FIELDS if (value := getattr(entry, name))}
         body["ownership"] = entry.ownership
-        body["attributes"] = self._seal_members(entry.attributes, entry.secret)
-        body["original"] = self._seal_members(entry.original, entry.secret)
+        body["attributes"] = self._encrypt_members(entry.attributes, entry.secret)
+        body["original"] = self._encrypt_members(entry.original, entry.secret)
         body["claims"] = [self._write_claim(claim) for claim in entry.claims]
         identity = entry.key.identity
         if not entry.is_hidden:
@@ -147,16 +147,16 @@ class Codec:
             return entry.alias, {**body, "identity": identity.removeprefix(entry.alias)}
         start = "" if IDENTITY in entry.secret else identity.partition("#")[0] + "#"
         alias = f"{start}(secret-{self.digest(identity, secret=True)[:16]})"
-        return alias, {**body, "identity": self._seal([identity, entry.needs])}
+        return alias, {**body, "identity": self._encrypt([identity, entry.needs])}
 
     def _write_claim(self, claim: Claim) -> dict[str, Any]:
         body = {name: value for name in _CLAIM_FIELDS if (value := getattr(claim, name))}
         body |= {"stack": claim.stack, "host": claim.host, "address": claim.address, "present": claim.present}
         if ON_DESTROY in claim.lifecycle:
-            body["lifecycle"] = self._seal_members(claim.lifecycle, (ON_DESTROY,))
+            body["lifecycle"] = self._encrypt_members(claim.lifecycle, (ON_DESTROY,))
         if claim.secret:
             sensitive = {name: body.pop(name) for name in _SENSITIVE_FIELDS if name in body}
-            body["secret"] = claim.unreadable or self._seal(sensitive)
+            body["secret"] = claim.unreadable or self._encrypt(sensitive)
         return body
 
     def _read_claim(self, body: dict[str, Any]) -> Claim:
@@ -164,11 +164,11 @@ class Codec:
         fields: dict[str, Any] = dict(zip(map(sys.intern, body), body.values(), strict=True))
         fields["watched"], fields["notify"] = tuple(body.get("watched", ())), tuple(body.get("notify", ()))
         if "secret" in body:
-            unsealed = self._unseal(body["secret"])
+            decrypted = self._decrypt(body["secret"])
             placeholders = {"address": "(secret)", "unreadable": body["secret"]}
-            fields |= {**(placeholders if isinstance(unsealed, Unreadable) else unsealed), "secret": True}
+            fields |= {**(placeholders if isinstance(decrypted, Unreadable) else decrypted), "secret": True}
         if "lifecycle" in fields:
-            fields["lifecycle"] = self._unseal_members(fields["lifecycle"], (ON_DESTROY,))
+            fields["lifecycle"] = self._decrypt_members(fields["lifecycle"], (ON_DESTROY,))
         if "along" in fields:
             fields["along"] = tuple(ResourceId(*item) for item in fields["along"])
         return Claim(**fields)
@@ -177,14 +177,14 @@ class Codec:
         """Return the entry that is stored under `key`."""
         secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
         if "identity" in body:
-            alias, unsealed = key.identity, self._unseal(body["identity"])
-            identity, needs = (alias + unsealed.sealed, ()) if isinstance(unsealed, Unreadable) else unsealed
+            alias, decrypted = key.identity, self._decrypt(body["identity"])
+            identity, needs = (alias + decrypted.sealed, ()) if isinstance(decrypted, Unreadable) else decrypted
             key = key._replace(identity=identity)
         return Entry(
             key=key,
             ownership=_OWNERSHIPS[body["ownership"]],
-            attributes=self._unseal_members(body["attributes"], secret),
-            original=self._unseal_members(body["original"], secret),
+            attributes=self._decrypt_members(body["attributes"], secret),
+            original=self._decrypt_members(body["original"], secret),
             kept=body.get("kept", ""),
             needs=tuple(map(ResourceId._make, needs)),
             claims=tuple(map(self._read_claim, body["claims"])),
@@ -205,7 +205,7 @@ class Codec:
             "change": record.change,
             "entry": entry,
             "previous": record.previous and self.entry(record.previous)[1],
-            "before": self._seal_members(record.before, record.entry.secret),
+            "before": self._encrypt_members(record.before, record.entry.secret),
             "kept": record.kept,
         }
 
@@ -217,25 +217,25 @@ class Codec:
             change=Change(body["change"]),
             entry=entry,
             previous=body["previous"] and self.read_entry(key, body["previous"]),
-            before=self._unseal_members(body["before"], entry.secret),
+            before=self._decrypt_members(body["before"], entry.secret),
             kept=body["kept"],
         )
 
-    def _seal_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+    def _encrypt_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
-        return {name: self._seal(value) if name in secret else value for name, value in values.items()}
+        return {name: self._encrypt(value) if name in secret else value for name, value in values.items()}
 
-    def _unseal_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+    def _decrypt_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
-        return {name: self._unseal(value) if name in secret else value for name, value in values.items()}
+        return {name: self._decrypt(value) if name in secret else value for name, value in values.items()}
 
-    def _seal(self, value: Any) -> str:
+    def _encrypt(self, value: Any) -> str:
         if isinstance(value, Unreadable):
             return value.sealed
-        return base64.b64encode(self._key.seal(dumps(value).encode())).decode()
+        return base64.b64encode(self._key.encrypt(dumps(value).encode())).decode()
 
-    def _unseal(self, sealed: str) -> Any:
-        data = self._key.unseal(base64.b64decode(sealed))
-        return Unreadable(sealed) if data is None else json.loads(data)
+    def _decrypt(self, encrypted: str) -> Any:
+        data = self._key.decrypt(base64.b64decode(encrypted))
+        return Unreadable(encrypted) if data is None else json.loads(data)

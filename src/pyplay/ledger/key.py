@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.source.user_key import BrokenSealError, Key
+from pyplay.source.user_key import DecryptionError, Key
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class LedgerKey:
-    """Encrypts and signs the ledger's data (see `codec.Sealer`). The user's key is loaded on first use."""
+    """Encrypts and signs the ledger's data (see `codec.Cipher`). The user's key is loaded on first use."""
 
     def __init__(self, load: Callable[[], Key]) -> None:
         self._load = load
@@ -25,13 +25,13 @@ class LedgerKey:
         """Return the HMAC of `data`."""
         return self._key.digest(data)
 
-    def seal(self, data: bytes) -> bytes:
+    def encrypt(self, data: bytes) -> bytes:
         """Return `data` encrypted and authenticated."""
-        return self._key.seal(data)
+        return self._key.encrypt(data)
 
-    def unseal(self, sealed: bytes) -> bytes | None:
+    def decrypt(self, encrypted: bytes) -> bytes | None:
         """Return the decrypted data, or None if it was encrypted with another key."""
         try:
-            return self._key.unseal(sealed)
-        except BrokenSealError:
+            return self._key.decrypt(encrypted)
+        except DecryptionError:
             return None

@@ -6,7 +6,7 @@
 - A *stack* is the set of claims of one playbook.
 - *Drift* is a difference between a resource's real state and the state that its entry records.
 
-Values are unencrypted here. `codec.py` *seals* (encrypts) the secret ones before they are stored.
+Values are unencrypted here. `codec.py` encrypts the secret ones before they are stored.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ ENVIRONMENT = "_environment"
 """The pseudo-argument that records the task's `environment`, which may tell a module which server to use."""
 
 ON_DESTROY = "on_destroy"
-"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions. It is always sealed."""
+"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions. It is always encrypted."""
 
 
 class Key(NamedTuple):
@@ -66,7 +66,7 @@ class Ownership(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Unreadable:
-    """A secret value that was sealed under another key. It is written back unchanged."""
+    """A secret value that was encrypted under another key. It is written back unchanged."""
 
     sealed: str
 
@@ -99,8 +99,8 @@ class Claim:
         handler: Whether the task is a handler.
         along: For an implied resource, the resources that the task did name, such as the package that needs it.
             Of a long list, only a sample is kept (see `ledger/resources/bounds.py`).
-        secret: Whether the address, name, route or rules contain a secret. If so, they are stored sealed.
-        unreadable: The sealed form of those fields, if they could not be decrypted.
+        secret: Whether the address, name, route or rules contain a secret. If so, they are stored encrypted.
+        unreadable: The encrypted form of those fields, if they could not be decrypted.
         receipt: A digest of the module call, which lets later runs skip reporting the same call (see `receipts.py`).
         notify: The handlers and topics that the task notifies when it changes something.
         sources: Identifies the inventory sources with which the claim was last made. Empty if they are not recorded.
@@ -172,7 +172,7 @@ class Entry:
         tainted: Whether a change to the resource failed or was interrupted.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
-        secret: The attributes that are sealed and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
+        secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.
         alias: If the identity is secret, the placeholder name under which the entry is stored.
@@ -210,7 +210,7 @@ class Entry:
 
     @property
     def is_named(self) -> bool:
-        """Whether the resource's identity is known. It is unknown if it was sealed with another key."""
+        """Whether the resource's identity is known. It is unknown if it was encrypted with another key."""
         return not (self.alias and self.key.identity.startswith(self.alias))
 
     @property

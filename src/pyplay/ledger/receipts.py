@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.ledger.codec import Codec
+    from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Entry
 
 _SCALARS = frozenset({bool, int, type(None)})
@@ -35,7 +35,7 @@ def _local_names(args: Mapping[str, Any]) -> set[str]:
     return {"_source", "_diff_limit", "src"} if "_source" in args else {"_diff_limit"}
 
 
-def call_digest(codec: Codec, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> str:
+def call_digest(codec: RowCodec, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> str:
     """Return the digest of a call, or "" if its arguments have no canonical form.
 
     `caller` identifies the host, task and loop item that make the call (see `planning/model/reports.py`). A plain

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Entry
     from pyplay.ledger.store.sql import SqlLedger
 
-SEALED = "(sealed)"
+ENCRYPTED = "(sealed)"
 
 
 def attributes_of(entry: Entry, attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
@@ -65,11 +65,11 @@ def _claim(ledger: SqlLedger, claim: Claim) -> dict[str, Any]:
         "wants": "implied" if claim.implied else "present" if claim.present else "absent",
         "watches": list(claim.watched),
         "arguments": {
-            name: SEALED if name in secret else value for name, value in arguments.items() if name[:1] != "_"
+            name: ENCRYPTED if name in secret else value for name, value in arguments.items() if name[:1] != "_"
         },
-        "route": SEALED if claim.secret else dict(claim.route),
-        "lifecycle": SEALED
+        "route": ENCRYPTED if claim.secret else dict(claim.route),
+        "lifecycle": ENCRYPTED
         if claim.secret
-        else {name: SEALED if name == ON_DESTROY else rule for name, rule in claim.lifecycle.items()},
+        else {name: ENCRYPTED if name == ON_DESTROY else rule for name, rule in claim.lifecycle.items()},
         "run": claim.run,
     }

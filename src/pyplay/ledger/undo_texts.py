@@ -14,12 +14,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.ledger.base import Ledger, Transaction
-    from pyplay.ledger.codec import Codec
+    from pyplay.ledger.codec import RowCodec
 
 _MAX_INLINE = 256  # characters
 
 
-def with_references(codec: Codec, undo_data: Mapping[str, Any], transaction: Transaction) -> dict[str, Any]:
+def with_references(codec: RowCodec, undo_data: Mapping[str, Any], transaction: Transaction) -> dict[str, Any]:
     """Return `undo_data` with references in place of its long texts, which are added to `transaction`."""
 
     def refer_to(text: str) -> str:

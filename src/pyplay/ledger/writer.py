@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
-from pyplay.ledger.codec import Codec, dumps
+from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.edit_chain import EditChain
 from pyplay.ledger.machines import admitted
@@ -30,7 +30,9 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 
-def store_undo_data(codec: Codec, undo_data: Mapping[str, Any], secret: Sequence[str], transaction: Transaction) -> str:
+def store_undo_data(
+    codec: RowCodec, undo_data: Mapping[str, Any], secret: Sequence[str], transaction: Transaction
+) -> str:
     """Add `undo_data` to `transaction`, and return its digest. If it is empty, add nothing and return ""."""
     if not undo_data:
         return ""

@@ -23,7 +23,7 @@ from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.resume import checkpoint_files
 from pyplay.resume.pending_files import write_private
-from pyplay.source.user_key import BrokenSealError, ensure_key, find_key
+from pyplay.source.user_key import DecryptionError, ensure_key, find_key
 from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -37,6 +37,11 @@ FORMAT = 2
 """Raise this whenever a stored class changes, including the results of `contract.messages`."""
 _HEADER = re.compile(rb"pyplay checkpoint (\d{1,9})\n")
 _PURPOSE = "checkpoint"
+_MOVED = {
+    ("pyplay.templating.sealed", "DecryptedText"): ("pyplay.templating.vault_values", "DecryptedText"),
+    ("pyplay.templating.sealed", "Sealed"): ("pyplay.templating.vault_values", "Undecryptable"),
+}
+"""The classes that released checkpoints may name, and that have since moved or been renamed."""
 RUN_AGAIN = "run the playbook again, with --run-pending-handlers"
 
 Doubt = Literal["", "unknown", "cancelled", "still running", "may still be running", "finished"]
@@ -52,7 +57,7 @@ class Step:
 
     Attributes:
         address: See `step_address`.
-        outcome: As in `journal.Entry`. None for a task that has to run again.
+        outcome: As in `journal.SentTask`. None for a task that has to run again.
         items: What format 1 has instead of `loop`: the finished items, without their positions.
         fingerprint: What the task was made of; see `fingerprints`.
         include_items: The items of the looped includes around the task; see `fingerprints.include_items`.
@@ -155,7 +160,7 @@ class CheckpointFile:
                 return vault
 
             def find_class(self, module_name: str, global_name: str, /) -> Any:
-                found = super().find_class(module_name, global_name)
+                found = super().find_class(*_MOVED.get((module_name, global_name), (module_name, global_name)))
                 return _with_defaults(found) if found in (Checkpoint, Stop, Step, TaskResult, ItemResult) else found
 
         try:
@@ -221,7 +226,7 @@ def save(project: Project, checkpoint: Checkpoint, configuration: Configuration)
     options = {**request.options(), "live": project.caller.live}
     _Pickler(content, pickle.HIGHEST_PROTOCOL).dump(checkpoint)
     data = zlib.compress(pickle.dumps((options, str(Path.cwd()), content.getvalue(), configuration)), 1)
-    encrypted = ensure_key(os.environ).derive(_PURPOSE).seal(data, run_id)
+    encrypted = ensure_key(os.environ).derive(_PURPOSE).encrypt(data, run_id)
     header = f"pyplay checkpoint {FORMAT}\n".encode()
     write_private(checkpoint_files.directory(), checkpoint_files.name_for(run_id, project), header + encrypted)
 
@@ -241,8 +246,8 @@ def open_file(path: Path) -> CheckpointFile:
     if key is None:
         raise _unusable(run_id, "the key that encrypted it is missing")
     try:
-        decrypted = key.derive(_PURPOSE).unseal(data[header.end() :], run_id)
-    except BrokenSealError:
+        decrypted = key.derive(_PURPOSE).decrypt(data[header.end() :], run_id)
+    except DecryptionError:
         raise _unusable(run_id, "it is damaged, or was encrypted with another key") from None
     return CheckpointFile(path, *pickle.loads(zlib.decompress(decrypted)))  # noqa: S301  # authenticated above
 

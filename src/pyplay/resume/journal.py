@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 MAX_NAMED_HOSTS = 5
 
 
-class Entry:
+class SentTask:
     """One task that was sent to one host.
 
     Attributes:
@@ -79,7 +79,7 @@ class Entry:
             self.doubt = doubt
 
 
-class Journal:
+class ProgressJournal:
     """An observer of a plain run, which wraps the observer of `context`. It also keeps the pending handlers.
 
     Attributes:
@@ -99,7 +99,7 @@ class Journal:
 
     def __init__(self, project: Project, playbooks: Sequence[LoadedPlaybook], context: RunContext) -> None:
         self.project, self.playbooks, self.context = project, playbooks, context
-        self.entries: defaultdict[str, list[Entry]] = defaultdict(list)
+        self.entries: defaultdict[str, list[SentTask]] = defaultdict(list)
         self.plays: list[tuple[Play, Sequence[str]]] = []
         self.batch: Batch | None = None
         self.batched: set[str] = set()
@@ -111,7 +111,7 @@ class Journal:
         self.staged: dict[Task, Block] = {}
         self.last_stages: dict[str, Sequence[Task | Block]] = {}
         self.rescued: set[Task] = set()
-        self._open: dict[tuple[str, str], Entry] = {}  # by host and address
+        self._open: dict[tuple[str, str], SentTask] = {}  # by host and address
         self._batch_count, self._has_warned = 0, False
         self._runs_earlier = project.request.run_pending_handlers or project.settings.run_pending_handlers
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
@@ -238,11 +238,11 @@ class Journal:
             if state is not last_state:  # most hosts share one state
                 last_state, flags = state, _flags_of(state)
             if (host, task.address) not in self._open:  # the debugger may send a task again
-                entry = self._open[host, task.address] = Entry(task, self._batch_count, flags)
+                entry = self._open[host, task.address] = SentTask(task, self._batch_count, flags)
                 self.entries[host].append(entry)
         return self.context.observer.rounds(iterator, task, rounds)
 
-    def _entry_of(self, host: str, task_id: int) -> Entry | None:
+    def _entry_of(self, host: str, task_id: int) -> SentTask | None:
         task = self.context.loader.tasks.get(task_id)
         return task and self._open.get((host, task.address))
 
@@ -278,7 +278,7 @@ class Journal:
         if entry is None:  # the controller has failed the task, before it was sent or after an include was resolved
             entries = self.entries[host]
             if not (entries and entries[-1].task is task):
-                entries.append(Entry(task, self._batch_count, _flags_of(iterator.state(host))))
+                entries.append(SentTask(task, self._batch_count, _flags_of(iterator.state(host))))
             entry = entries[-1]
         entry.outcome = result if _is_needed_whole(result) else (result.changed, result.skipped, result.notify)
         entry.ended = time.time()

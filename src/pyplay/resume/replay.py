@@ -21,7 +21,7 @@ from pyplay.playbook.model import Task
 from pyplay.resume.checkpoint import Stop
 from pyplay.resume.cursor import Cursor
 from pyplay.resume.fingerprints import Fingerprints, include_items, step_address
-from pyplay.resume.journal import Journal, may_report_change
+from pyplay.resume.journal import ProgressJournal, may_report_change
 from pyplay.resume.pending_handlers import handler_key, name_digest
 from pyplay.resume.quiet import QuietReporter, QuietStats
 from pyplay.startup.dataclass import dataclass, replace
@@ -89,7 +89,7 @@ class _Selection:
         return self._matches[host]
 
 
-class Replay(Journal):
+class Replay(ProgressJournal):
     """The journal of a resumed run. Its entries are those of the tasks that really run."""
 
     def __init__(
@@ -418,7 +418,7 @@ class Replay(Journal):
             self.files.remove_earlier(host, key)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Journal the result if the task has really run."""
+        """ProgressJournal the result if the task has really run."""
         if result.failed and not self._pool.has_given(result):  # such as an include whose file is gone
             self._replayed.discard((result.host, task.id))
         is_replayed = (result.host, task.id) in self._replayed

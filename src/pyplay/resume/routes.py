@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from pyplay.playbook.model import Play
-    from pyplay.resume.journal import Journal
+    from pyplay.resume.journal import ProgressJournal
     from pyplay.templating.templar import Templar
 
 _VARIABLES = {
@@ -37,7 +37,7 @@ _VARIABLES = {
 _OPTIONS = {"connection": "connection", "user": "user", "ssh_common_args": "jump host", "ssh_extra_args": "jump host"}
 
 
-def routes_of(journal: Journal, hosts: Iterable[str]) -> dict[str, dict[str, str]]:
+def routes_of(journal: ProgressJournal, hosts: Iterable[str]) -> dict[str, dict[str, str]]:
     """Return the routes of `hosts`, each in the last play that it has begun. One that cannot be told is left out."""
     plays = {host: play for play, matched in journal.plays for host in matched}
     first_play = next(play for _, playbook in journal.playbooks for play in playbook)
@@ -48,7 +48,7 @@ def routes_of(journal: Journal, hosts: Iterable[str]) -> dict[str, dict[str, str
     return routes
 
 
-def delegates_of(journal: Journal) -> set[str]:
+def delegates_of(journal: ProgressJournal) -> set[str]:
     """Return the hosts that tasks have been delegated to, and those that `delegate_to` names."""
     written = (task.delegate_to for task in journal.context.loader.tasks.values())
     return journal.delegates | {str(name) for name in written if isinstance(name, str) and not is_template(name)}
@@ -67,7 +67,7 @@ def changes(old: Mapping[str, str], new: Mapping[str, str], chosen: Collection[s
     return ", ".join(f"{part} {old.get(part) or 'none'!r} is now {new.get(part) or 'none'!r}" for part in parts)
 
 
-def _route(journal: Journal, host: str, play: Play, configs: SshConfigs) -> dict[str, str]:
+def _route(journal: ProgressJournal, host: str, play: Play, configs: SshConfigs) -> dict[str, str]:
     options, settings = journal.context.options, journal.context.settings
     templar = journal.context.variables.templar(host, play, None, connected=False)
     read = partial(_first, templar)

@@ -30,13 +30,13 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.playbook.model import Task
-    from pyplay.resume.journal import Entry, Journal
+    from pyplay.resume.journal import ProgressJournal, SentTask
     from pyplay.run.console import Console
 
 _MAX_LINES = 20
 
 
-def conclude_stopped(journal: Journal, console: Console, *, has_succeeded: bool) -> None:
+def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeeded: bool) -> None:
     """Save the checkpoint and write the note. Under Ansible's program names, only keep the pending handlers.
 
     A run that `has_succeeded` keeps only the hosts that it has left for later.
@@ -74,7 +74,7 @@ def conclude_stopped(journal: Journal, console: Console, *, has_succeeded: bool)
         console.remark("\n".join(["Unfinished hosts:", *lines, *advice]))
 
 
-def _produced_names(entries: Iterable[Entry]) -> set[str]:
+def _produced_names(entries: Iterable[SentTask]) -> set[str]:
     """Return the names of the variables that `entries` have set, on whichever host."""
     names: set[str] = set()
     for entry in entries:
@@ -85,12 +85,12 @@ def _produced_names(entries: Iterable[Entry]) -> set[str]:
 class _Maker:
     """Makes the checkpoint of `journal`."""
 
-    def __init__(self, journal: Journal) -> None:
+    def __init__(self, journal: ProgressJournal) -> None:
         self._journal, self._context, self._plays = journal, journal.context, journal.project.loader.plays
         self._fingerprints = Fingerprints(self._context, self._plays)
         self._resumed = journal if isinstance(journal, Replay) else None
-        self._kept: dict[str, list[Entry]] = dict(journal.entries)
-        self._places: dict[str, list[Entry]] = {}
+        self._kept: dict[str, list[SentTask]] = dict(journal.entries)
+        self._places: dict[str, list[SentTask]] = {}
 
     @property
     def handler_labels(self) -> dict[str, str]:
@@ -184,7 +184,7 @@ class _Maker:
             has_recovered=has_recovered,
         )
 
-    def _shown_name(self, entry: Entry, host: str) -> str:
+    def _shown_name(self, entry: SentTask, host: str) -> str:
         """Return the task's name as its banner had it. A host's data may be part of it."""
         task, batch = entry.task, self._journal.batch
         name = task.label
@@ -194,7 +194,7 @@ class _Maker:
             name = batch.renderer.name(task, host)
         return name if name.isprintable() else repr(name)
 
-    def _is_place(self, entry: Entry, last: Entry) -> bool:
+    def _is_place(self, entry: SentTask, last: SentTask) -> bool:
         """Whether the task of `entry` has to run again. `last` is the host's last entry before any cleanup."""
         if not entry.has_failed or entry.batch != last.batch:
             return entry.outcome is None
@@ -207,7 +207,7 @@ class _Maker:
         batch = self._journal.batch
         return bool(batch and host in batch.live and any(frame.failed for frame in batch.iterator.state(host).frames))
 
-    def _complete_notifications(self, host: str, unanswered: Sequence[Entry]) -> None:
+    def _complete_notifications(self, host: str, unanswered: Sequence[SentTask]) -> None:
         """Notify for the `unanswered` tasks, and for a result that an interrupt may have kept from doing that."""
         journal = self._journal
         for entry in unanswered:
@@ -312,7 +312,7 @@ class _Maker:
             {**environment, **old.environment} if resumed.held_hosts() else environment,
         )
 
-    def _step(self, entry: Entry, host: str, produced: set[str]) -> Step:
+    def _step(self, entry: SentTask, host: str, produced: set[str]) -> Step:
         task, outcome = entry.task, entry.outcome
         return Step(
             address=step_address(task, self._plays),
@@ -323,7 +323,7 @@ class _Maker:
             loop=entry.loop,
         )
 
-    def _place(self, entry: Entry, host: str, produced: set[str]) -> Step:
+    def _place(self, entry: SentTask, host: str, produced: set[str]) -> Step:
         namesakes = self._fingerprints.namesakes(entry.task)
         fingerprint = self._fingerprints.of(entry.task, host, produced, entry.ended, with_loop=False)
         step = self._step(entry, host, produced)

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
     from pyplay.engine.context import RunContext
     from pyplay.engine.run import LoadedPlaybook
-    from pyplay.resume.journal import Journal
+    from pyplay.resume.journal import ProgressJournal
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -23,15 +23,15 @@ def tracked(
     project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], context: RunContext
 ) -> Generator[RunContext]:
     """Yield the context for a run that starts at the beginning."""
-    from pyplay.resume.journal import Journal  # noqa: PLC0415  # it imports the engine, which `runs` loads late
+    from pyplay.resume.journal import ProgressJournal  # noqa: PLC0415  # it imports the engine, which `runs` loads late
 
-    journal = Journal(project, playbooks, context)
+    journal = ProgressJournal(project, playbooks, context)
     with concluding(journal, console):
         yield replace(context, observer=journal.as_observer())
 
 
 @contextmanager
-def concluding(journal: Journal, console: Console) -> Generator[None]:
+def concluding(journal: ProgressJournal, console: Console) -> Generator[None]:
     """After the block, save a checkpoint if the run has stopped. Otherwise delete those that it makes obsolete."""
     has_ended = False
     try:

@@ -22,7 +22,7 @@ from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter, missing_callback_warning
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.run.callback_host import CallbackHost, EventMessage
-from pyplay.variables.codec import Codec
+from pyplay.variables.codec import ValueCodec
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -98,7 +98,7 @@ class CallbackProcesses(Reporter):
             tasks=loader.tasks,
             mask=project.secrets.mask,
         )
-        codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
+        codec = ValueCodec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
         self._shared_tasks = SharedTasks(loader.tasks, loader.plays, codec)
         self._tasks_sent, self._secrets_sent = len(loader.tasks), len(project.secrets)
         self.processes: list[PluginProcess] = []

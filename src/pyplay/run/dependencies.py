@@ -14,18 +14,18 @@ from pyplay.run.variables import LazyVariables
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
 
-def analyses_of(project: Project, plays: Sequence[Play], variables: Variables | None = None) -> PlayAnalyses:
+def analyses_of(project: Project, plays: Sequence[Play], variables: TemplarSource | None = None) -> PlayAnalyses:
     """Return the object that analyses the task dependencies in `plays`."""
     variables = variables or LazyVariables(project, plays)
     return PlayAnalyses(plays, variables, project.inventory, project.options, project.settings.strategy)
 
 
-def dependency_problems(project: Project, plays: Sequence[Play], variables: Variables) -> Iterator[Diagnostic]:
+def dependency_problems(project: Project, plays: Sequence[Play], variables: TemplarSource) -> Iterator[Diagnostic]:
     """Yield errors for unknown names in `depends_on` and for cycles, and a warning if `--parallelism` has no effect."""
     analyses = analyses_of(project, plays, variables)
     yield from analyses.check_dependencies()

@@ -18,7 +18,7 @@ from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.run.variables import LazyVariables, preload_vars_plugins
 from pyplay.startup.dataclass import replace
-from pyplay.variables.codec import Codec
+from pyplay.variables.codec import ValueCodec
 from pyplay.variables.log import LogWriter
 
 if TYPE_CHECKING:
@@ -79,7 +79,7 @@ def run_playbooks(
         needs_addresses=needs_addresses,
         vars_plugins=project.vars_plugins,
     )
-    codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
+    codec = ValueCodec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     shared_tasks = SharedTasks(loader.tasks, loader.plays, codec, on_role=project.plugins.add_base_directory)
     is_local = project.settings.executor == "local"
     # If a plugin has run, the inputs may hold instances of its classes. The early zygote has not loaded those classes,

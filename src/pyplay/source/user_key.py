@@ -1,6 +1,6 @@
 """The user's secret key, with which pyplay signs and encrypts plan files and the secrets in the ledger.
 
-To *seal* data is to encrypt and authenticate it. The key is stored apart from the data that it protects: in the
+The key is stored apart from the data that it protects: in the
 environment variable `PYPLAY_KEY`, or in a file that only its owner can read.
 """
 
@@ -26,8 +26,8 @@ _MIN_KEY_LENGTH = 32  # characters; the key is not stretched, so it must not be 
 _NONCE_BYTES = 12
 
 
-class BrokenSealError(Exception):
-    """Sealed data was altered, or was sealed with another key or label."""
+class DecryptionError(Exception):
+    """Encrypted data was altered, or was encrypted with another key or label."""
 
 
 class Key:
@@ -49,20 +49,20 @@ class Key:
         """Return the HMAC-SHA256 of `data` in hexadecimal."""
         return self._mac(b"digest:" + data).hex()
 
-    def seal(self, data: bytes, label: str = "") -> bytes:
-        """Return `data` encrypted and authenticated with AES-256-GCM. `unseal` must be given the same `label`."""
+    def encrypt(self, data: bytes, label: str = "") -> bytes:
+        """Return `data` encrypted and authenticated with AES-256-GCM. `decrypt` must be given the same `label`."""
         nonce = os.urandom(_NONCE_BYTES)
         return nonce + self._cipher().encrypt(nonce, data, label.encode())
 
-    def unseal(self, sealed: bytes, label: str = "") -> bytes:
-        """Return the data that `seal` was given. Raises BrokenSealError."""
+    def decrypt(self, encrypted: bytes, label: str = "") -> bytes:
+        """Return the data that `encrypt` was given. Raises DecryptionError."""
         # imported late, because signing works without it
         from cryptography.exceptions import InvalidTag  # noqa: PLC0415
 
         try:
-            return self._cipher().decrypt(sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:], label.encode())
+            return self._cipher().decrypt(encrypted[:_NONCE_BYTES], encrypted[_NONCE_BYTES:], label.encode())
         except (InvalidTag, ValueError) as error:
-            raise BrokenSealError from error
+            raise DecryptionError from error
 
     def _cipher(self) -> AESGCM:
         from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # signing works without it

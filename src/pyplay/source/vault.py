@@ -261,9 +261,9 @@ def decrypt(text: str, password: bytes) -> bytes | None:
 
 def encrypt(data: bytes, secret: VaultSecret, *, salt: bytes | None = None) -> str:
     """Return `data` as vault text that ends with a newline. A label other than `default` is written into the header."""
-    from pyplay.source.vault_cipher import seal  # noqa: PLC0415  # few runs encrypt anything
+    from pyplay.source.vault_cipher import encrypt  # noqa: PLC0415  # few runs encrypt anything
 
-    body = seal(data, secret.password, salt or os.urandom(32))
+    body = encrypt(data, secret.password, salt or os.urandom(32))
     labelled = secret.label and secret.label != DEFAULT_LABEL
     head = f"{HEADER};1.2;AES256;{secret.label}" if labelled else f"{HEADER};1.1;AES256"
     return "\n".join([head, *_chunks(body)]) + "\n"

@@ -34,7 +34,7 @@ def open_payload(body: str, password: bytes) -> bytes | None:
     return padded[: -padded[-1]] if padded else b""
 
 
-def seal(data: bytes, password: bytes, salt: bytes) -> str:
+def encrypt(data: bytes, password: bytes, salt: bytes) -> str:
     """Encrypt `data` into a hex payload."""
     key, mac_key, counter = _derive_keys(password, salt)
     padding = 16 - len(data) % 16

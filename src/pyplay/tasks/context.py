@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-class Variables(Protocol):
+class TaskVariables(Protocol):
     """The part of `variables.manager.VariableManager` that running tasks needs."""
 
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:
@@ -93,7 +93,7 @@ class TaskContext:
 
     options: RunOptions
     settings: Settings
-    variables: Variables
+    variables: TaskVariables
     vault: VaultSecrets | None
     plays: Mapping[int, Play]
     evaluator: Evaluator

@@ -25,7 +25,7 @@ from pyplay.templating import errors
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import Undefined, UndefinedUse
-from pyplay.templating.vault_values import Sealed
+from pyplay.templating.vault_values import Undecryptable
 from pyplay.templating.views import VIEW, View
 
 if TYPE_CHECKING:
@@ -79,7 +79,7 @@ def holds(templar: Renderer, condition: Any) -> bool:
     origin = origin_of(condition)
     try:
         result = _evaluate(templar, condition, text)
-        if isinstance(result, (Undefined, Sealed)):
+        if isinstance(result, (Undefined, Undecryptable)):
             result.fail()
         return _to_boolean(templar, result, condition, origin)
     except UndefinedUse as error:

@@ -31,7 +31,7 @@ from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, deferred_error
 from pyplay.templating.values import UnstorableError, finish
-from pyplay.templating.vault_values import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -252,7 +252,7 @@ class Templar:
             try:
                 secret = value.reveal()
             except PyplayError as error:
-                return Sealed(value, error)
+                return Undecryptable(value, error)
             self.environment.secrets.add(secret)
             return DecryptedText(str.__str__(secret), value)
         if isinstance(value, Secret):

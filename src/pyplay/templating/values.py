@@ -28,7 +28,7 @@ from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import MissingElse, Undefined
-from pyplay.templating.vault_values import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -183,7 +183,7 @@ def finish(value: Any, cache: ConversionCache | None = None) -> Any:
     if isinstance(value, tuple):
         members = _finish_members(cast("Iterable[Any]", value), cache)
         return tuple(members) if cache and _FOR_TEXT in cache and hasattr(kind, "grouper") else members
-    if isinstance(value, (Undefined, Sealed)):
+    if isinstance(value, (Undefined, Undecryptable)):
         value.fail()
     if isinstance(value, Mapping):
         pairs = cast("Mapping[Any, Any]", value).items()

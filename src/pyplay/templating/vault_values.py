@@ -1,6 +1,6 @@
-"""How inline `!vault` values appear in templates: as `DecryptedText`, or as `Sealed` if they cannot be decrypted.
+"""How inline `!vault` values appear in templates: as `DecryptedText`, or as `Undecryptable` if they cannot be decrypted.
 
-A `Sealed` value may be passed around, and fails only when it is used. So the other keys of a mapping stay readable, the
+A `Undecryptable` value may be passed around, and fails only when it is used. So the other keys of a mapping stay readable, the
 test `vault_encrypted` works, and the filter `unvault` can still decrypt the value.
 Source: observed in ansible-core 2.21.
 """
@@ -19,23 +19,23 @@ if TYPE_CHECKING:
 
 
 class DecryptedText(MarkedText):
-    """A decrypted inline value. It acts as a plain string, but keeps its ciphertext in `sealed` for `to_yaml`."""
+    """A decrypted inline value. It acts as a plain string, but keeps its ciphertext in `ciphertext` for `to_yaml`."""
 
-    __slots__ = ("sealed",)
-    sealed: VaultText
+    __slots__ = ("ciphertext",)
+    ciphertext: VaultText
 
-    def __new__(cls, text: str, sealed: VaultText) -> Self:
-        """Wrap `text`, the decrypted content of `sealed`."""
+    def __new__(cls, text: str, ciphertext: VaultText) -> Self:
+        """Wrap `text`, the decrypted content of `ciphertext`."""
         self = super().__new__(cls, text)
-        self.sealed = sealed
+        self.ciphertext = ciphertext
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Keep the ciphertext when pickled, so that a value stored by `set_fact` is still `vault_encrypted`."""
-        return DecryptedText, (str.__str__(self), self.sealed)
+        return DecryptedText, (str.__str__(self), self.ciphertext)
 
 
-class Sealed:
+class Undecryptable:
     """The vault value `text`, which could not be decrypted. Any use of it raises `error`."""
 
     __slots__ = ("error", "text")

@@ -28,13 +28,13 @@ class UnknownReferenceError(Exception):
 def known(kind: str, number: int) -> Any:
     """Represent a play, role or task in a pickle.
 
-    Such an object is pickled as a call of this function, with the object's type and id as arguments. `Codec.decode`
-    replaces the function with its own lookup. So this body runs only if the data is unpickled without a `Codec`.
+    Such an object is pickled as a call of this function, with the object's type and id as arguments. `ValueCodec.decode`
+    replaces the function with its own lookup. So this body runs only if the data is unpickled without a `ValueCodec`.
     """
     raise UnknownReferenceError(f"{kind} {number}")
 
 
-class Codec:
+class ValueCodec:
     """Encodes and decodes the values that two processes exchange.
 
     Plays, roles and tasks that were passed to the constructor or to `learn` are encoded as ids. Both processes must
@@ -91,7 +91,7 @@ class Codec:
 class _Unpickler(pickle.Unpickler):
     """An unpickler that caches the classes and functions that it looks up.
 
-    `replacements` is that cache. `Codec` fills it in advance, so that the name `known` resolves to its own lookup.
+    `replacements` is that cache. `ValueCodec` fills it in advance, so that the name `known` resolves to its own lookup.
     """
 
     def __init__(self, buffer: io.BytesIO, replacements: dict[tuple[str, str], Any]) -> None:
@@ -106,7 +106,7 @@ class _Unpickler(pickle.Unpickler):
         return replacement
 
 
-_DEFAULT_CODEC = Codec()
+_DEFAULT_CODEC = ValueCodec()
 
 
 def encode(value: Any) -> bytes:

@@ -571,7 +571,7 @@ def agent(tmp_path: Path) -> Iterator[str]:
     process.wait()
 
 
-def seal(key: Path) -> None:
+def encrypt(key: Path) -> None:
     subprocess.run(["ssh-keygen", "-q", "-p", "-N", "secret", "-f", str(key)], check=True)
 
 
@@ -613,7 +613,7 @@ def test_a_passphrase_opens_a_key_file(tmp_path: Path) -> None:
             sealed = tmp_path / "sealed"
             sealed.write_bytes(fleet.key_file.read_bytes())
             sealed.chmod(0o600)
-            seal(sealed)
+            encrypt(sealed)
             options = ssh_options(fleet, fleet.hosts[0], private_key_file=str(sealed), passphrase="secret")
             assert await says(connector, options) == "demo"
 
@@ -633,7 +633,7 @@ def test_a_passphrase_is_asked_for_once(tmp_path: Path, *, bcrypt: bool) -> None
             sealed.write_bytes(fleet.key_file.read_bytes() if bcrypt else key.export_private_key("pkcs8-pem", "secret"))
             sealed.chmod(0o600)
             if bcrypt:
-                seal(sealed)
+                encrypt(sealed)
 
             async def ask(path: str, times: int) -> str:
                 asked.append((path, times))
@@ -693,7 +693,7 @@ def test_an_encrypted_key_is_used_through_the_agent(
             sealed = tmp_path / "sealed"
             sealed.write_bytes(fleet.key_file.read_bytes())
             sealed.chmod(0o600)
-            seal(sealed)
+            encrypt(sealed)
             asyncssh.read_private_key(fleet.key_file).write_public_key(str(sealed) + ".pub")
             line = f"-F none -o UserKnownHostsFile={fleet.known_hosts} -o IdentitiesOnly=yes"
             options = ssh_options(fleet, fleet.hosts[0], private_key_file=str(sealed), ssh_common_args=line)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.planning.model.removals import Outcome, Status
+from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.remove.removal_calls import outcome_of
 from pyplay.remote.module_utils.module import call
 from pyplay.remote.module_utils.undo import take_back
@@ -123,13 +123,13 @@ def test_a_home_shows_its_size_and_must_not_gain_files(tmp_path: Any) -> None:
     applied = {"type": "directory", "owner": home.owner()}
     item = {"kind": "path", "id": str(home), "applied": applied, "former": None, "kept": {}, "with_data": True}
 
-    def outcome(inventory: Any, *, check: bool = False) -> Outcome:
+    def outcome(inventory: Any, *, check: bool = False) -> RemovalAnswer:
         args = {"items": [item | {"inventory": inventory}], "_ansible_check_mode": check}
         return outcome_of(call(take_back.run, take_back.OPTIONS, args)["answers"][0])
 
     shown = outcome(None, check=True)
     assert shown.reason == "a directory with 1 file (5 bytes); cannot be undone"
     (home / "new").touch()
-    assert outcome(shown.contents) == Outcome(Status.LEFT, "it has gained files: new")
+    assert outcome(shown.contents) == RemovalAnswer(Status.LEFT, "it has gained files: new")
     (home / "new").unlink()
     assert (outcome(shown.contents).status, home.exists()) == (Status.DONE, False)

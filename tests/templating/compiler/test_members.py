@@ -15,7 +15,7 @@ from pyplay.templating.context import VarsView
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import MissingElse, Undefined
-from pyplay.templating.vault_values import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Undecryptable
 from pyplay.variables.hostvars import HostVars
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ STANDS_FOR: list[tuple[Any, set[str]]] = [
     (AtomList([1]), set(dir(list))),
     (Undefined(name="nope"), set()),
     (MissingElse("no"), set()),
-    (Sealed(SEALED, PyplayError([])), set()),
+    (Undecryptable(SEALED, PyplayError([])), set()),
     (OMIT, set()),
     (VarsView.__new__(VarsView), MAPPING),
     (HostVars.__new__(HostVars), MAPPING),

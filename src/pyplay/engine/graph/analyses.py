@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.config.options import RunOptions
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Block, Play, Task
     from pyplay.templating.templar import Templar
@@ -59,7 +59,7 @@ class PlayAnalyses:
     """Analyses the `plays` of one command. `strategy` is the default strategy."""
 
     plays: Sequence[Play]
-    variables: Variables
+    variables: TemplarSource
     inventory: Inventory
     options: RunOptions
     strategy: str

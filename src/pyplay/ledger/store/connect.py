@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from pyplay.ledger.codec import Codec, Sealer
+from pyplay.ledger.codec import Cipher, RowCodec
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.store.sql import SqlLedger
 from pyplay.ledger.store.sqlite import Sqlite
 
 
-def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
+def connect(location: str, workspace: str, key: Cipher) -> SqlLedger:
     """Return a workspace (a namespace) of the ledger at `location`, which is a path or a PostgreSQL URL.
 
     The database is not opened until it is first used.
     """
     scheme, is_url, _ = location.partition("://")
     if not is_url:
-        return SqlLedger(Sqlite(location), workspace, Codec(key))
+        return SqlLedger(Sqlite(location), workspace, RowCodec(key))
     if scheme not in ("postgresql", "postgres"):
         hint = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
         raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=hint)
@@ -24,4 +24,4 @@ def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
     except ImportError as error:
         hint = "add 'psycopg[binary]' to pyplay's environment, as with: pipx inject pyplay 'psycopg[binary]'"
         raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error
-    return SqlLedger(Postgres(location), workspace, Codec(key))
+    return SqlLedger(Postgres(location), workspace, RowCodec(key))

@@ -12,7 +12,7 @@ import os
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.ledger.codec import Codec, dumps
+from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import WORKSPACE
 from pyplay.ledger.model import ChangeRecord, Document, Entry, Holder, Key, Unreadable
@@ -47,7 +47,7 @@ _DOCUMENTS = _Table(
 class SqlLedger:
     """One workspace in `database`. See `base.Ledger`."""
 
-    def __init__(self, database: Database, workspace: str, codec: Codec) -> None:
+    def __init__(self, database: Database, workspace: str, codec: RowCodec) -> None:
         self.database, self.workspace, self.codec = database, workspace, codec
 
     def _select(self, columns: str, table: str, rest: str = "", *parameters: Any) -> list[tuple[Any, ...]]:

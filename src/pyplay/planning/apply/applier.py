@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.contract.messages import Round
-    from pyplay.engine.context import RunContext, Variables
+    from pyplay.engine.context import RunContext, TemplarSource
     from pyplay.engine.iterator import PlayIterator
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
@@ -106,7 +106,7 @@ class Applier(Observer):
         """Compare the hosts with the plan, if this is their first batch."""
         self._first_check.batch_began(context, play, iterator, hosts)
 
-    def meta_failure(self, variables: Variables, play: Play, task: Task, host: str) -> TaskResult | None:
+    def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
         """Return a contradiction if a changed read gives the conditions of the meta task another value."""
         approvals = self._approvals
         if (

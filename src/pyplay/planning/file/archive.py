@@ -1,6 +1,6 @@
 """The container of a plan file: a zip with a signed manifest and encrypted entries.
 
-To *seal* data is to encrypt and authenticate it. BrokenSealError means that the data was tampered with.
+DecryptionError means that the data was tampered with.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.paths import is_file
 from pyplay.source.shapes import is_map
-from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, BrokenSealError, Key
+from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -61,8 +61,8 @@ def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Map
     if any(len(data) > _MAX_ENTRY for data in entries.values()):
         raise plan_file_error(path, "would be too large", "plan fewer hosts at a time, with --limit")
     file_key = key.derive(_KEY_PURPOSE)
-    sealed = {name: file_key.seal(zlib.compress(data, 1), name) for name, data in entries.items()}
-    digests = {name: hashlib.sha256(data).hexdigest() for name, data in sealed.items()}
+    encrypted = {name: file_key.encrypt(zlib.compress(data, 1), name) for name, data in entries.items()}
+    digests = {name: hashlib.sha256(data).hexdigest() for name, data in encrypted.items()}
     fields = {
         "format": FORMAT,
         "format_version": FORMAT_VERSION,
@@ -72,7 +72,7 @@ def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Map
     }
     manifest = json.dumps(fields, indent=2).encode() + b"\n"
     try:
-        _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: file_key.digest(manifest).encode(), **sealed})
+        _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: file_key.digest(manifest).encode(), **encrypted})
     except OSError as error:
         raise plan_file_error(path, f"cannot be written: {error.strerror}", "choose another location") from error
 
@@ -102,10 +102,10 @@ def read_archive(path: str, key: Key | None, names: Sequence[str]) -> list[bytes
             fields = json.loads(manifest)
             file_key = _key_for(path, fields, key)
             if not hmac.compare_digest(file_key.digest(manifest).encode(), _entry(archive, SIGNATURE, _MAX_MANIFEST)):
-                raise BrokenSealError  # noqa: TRY301  # same message for all tampering
-            sealed = _listed_entries(archive, fields["entries"])
-        return [_decompress(file_key.unseal(sealed[name], name)) for name in names]
-    except BrokenSealError as error:
+                raise DecryptionError  # noqa: TRY301  # same message for all tampering
+            encrypted = _listed_entries(archive, fields["entries"])
+        return [_decompress(file_key.decrypt(encrypted[name], name)) for name in names]
+    except DecryptionError as error:
         raise plan_file_error(path, "was altered after it was saved") from error
     except _ZIP_ERRORS as error:
         raise plan_file_error(path, "is damaged or incomplete", "copy it again, or make a new plan") from error
@@ -126,12 +126,12 @@ def _key_for(path: str, fields: Any, key: Key | None) -> Key:
 
 
 def _listed_entries(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dict[str, bytes]:
-    """Return the entries of the zip. Raises BrokenSealError unless their names and hashes match `digests` exactly."""
+    """Return the entries of the zip. Raises DecryptionError unless their names and hashes match `digests` exactly."""
     if sorted(archive.namelist()) != sorted([MANIFEST, SIGNATURE, *digests]):
-        raise BrokenSealError
+        raise DecryptionError
     entries = {name: _entry(archive, name, _MAX_ENTRY) for name in digests}
     if any(hashlib.sha256(data).hexdigest() != digests[name] for name, data in entries.items()):
-        raise BrokenSealError
+        raise DecryptionError
     return entries
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.planning.model.removals import Outcome, Status
+from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.direct_mode import DirectAccess
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.recording import ItemRecorder
 
 
-async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> Outcome | None:
+async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
     """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none."""
     planned, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
     if SPREAD_FROM in step.lifecycle:

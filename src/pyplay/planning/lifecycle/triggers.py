@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.recording import ItemRecorder
     from pyplay.playbook.model import Play, Task
-    from pyplay.tasks.context import RemoteRequest, TaskContext, Variables
+    from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
     from pyplay.tasks.task_run import RunnableTask
     from pyplay.templating.templar import Templar
     from pyplay.templating.unknowns.value import Unknown
@@ -96,7 +96,7 @@ def _drop(_: object) -> None:
 
 @dataclass(frozen=True, slots=True)
 class _WithVariables:
-    base: Variables
+    base: TaskVariables
     extra: Mapping[str, Any]
 
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:

@@ -74,7 +74,7 @@ _TYPE_CODECS: Mapping[type, _TypeCodec] = {
     SecretWord: _TypeCodec("secret-word", lambda value: [_text(value)], SecretWord),
     SecretPair: _TypeCodec("secret-pair", lambda value: [_text(value)], SecretPair),
     VaultText: _TypeCodec("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords
-    DecryptedText: _TypeCodec("opened", lambda value: [_text(value), value.sealed], DecryptedText),
+    DecryptedText: _TypeCodec("opened", lambda value: [_text(value), value.ciphertext], DecryptedText),
 }
 _MAKERS = {codec.tag: codec.make for codec in _TYPE_CODECS.values()}
 _RECORD_TAGS = {kind: tag for tag, kind in RECORDS.items()}

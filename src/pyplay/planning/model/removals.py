@@ -148,7 +148,7 @@ class Status(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class RemovalAnswer:
     """A host's response to a removal. The strings come from the host, and cannot be trusted.
 
     Attributes:

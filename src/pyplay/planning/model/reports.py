@@ -21,7 +21,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from pyplay.ledger.codec import Codec
+    from pyplay.ledger.codec import RowCodec
     from pyplay.planning.model.steps import Basis, Call, Step
 
 
@@ -36,7 +36,7 @@ def claimant_of(stack: str, host: str, step: Step) -> tuple[str, str, str, str]:
 
 
 def reports_of(
-    stack: str, host: str, step: Step, codec: Codec, *, sources: str = "", with_blobs: bool = True
+    stack: str, host: str, step: Step, codec: RowCodec, *, sources: str = "", with_blobs: bool = True
 ) -> Iterator[Report]:
     """Yield a report for each resource that `step` manages. A call that failed reports only what it changed."""
     for call in step.calls:
@@ -74,14 +74,14 @@ def reports_of(
                 )
 
 
-def planned_reports(basis: Basis, host: str, step: Step, codec: Codec, sources: str = "") -> Iterator[Report]:
+def planned_reports(basis: Basis, host: str, step: Step, codec: RowCodec, sources: str = "") -> Iterator[Report]:
     """Yield the reports of a plan's `step`, bound to the machine that answered while the plan was made."""
     binding = basis.machines.get(step.scope or host, {}).get("binding", "")
     for report in reports_of(basis.stack, host, step, codec, sources=sources):
         yield replace(report, claim=replace(report.claim, binding=binding))
 
 
-def _receipt(host: str, step: Step, call: Call, codec: Codec, count: int) -> str:
+def _receipt(host: str, step: Step, call: Call, codec: RowCodec, count: int) -> str:
     """Return the *receipt* of a call: a digest that lets later runs skip reporting it (see `ledger/receipts.py`).
 
     Calls with lifecycle rules, or with values that change over time such as `state: latest`, get no receipt.

@@ -19,7 +19,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.planning.predict.forecast_log import Journal
+    from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.playbook.model import Task
 
 
@@ -30,7 +30,7 @@ class Effects:
     `journal` shares the effects with the other workers. `basedir` is the directory of the task's playbook.
     """
 
-    journal: Journal
+    journal: ForecastLog
     task: Task
     machine: str
     basedir: str

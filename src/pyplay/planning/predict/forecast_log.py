@@ -28,7 +28,7 @@ def variables_of(host: str) -> str:
     return f"variables of {host}"
 
 
-class Journal:
+class ForecastLog:
     """Reads and writes the journal at `path`, which only the processes of this plan can open.
 
     A machine's *location* is its SSH address. Inventory names that have the same location share one forecast.

@@ -14,7 +14,7 @@ from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
-from pyplay.planning.predict.forecast_log import Journal
+from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.with_ledger import plan_with_ledger
 from pyplay.planning.record.pending_handlers import PendingNotifications
@@ -53,7 +53,7 @@ def _run_planning(
     """Run the playbooks in planning mode. `owed` holds the handlers that earlier applies notified but did not run."""
     builder = PlanBuilder()
     planner = Planner(builder, trace)
-    with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(Journal(file.name)) as journal:
+    with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(ForecastLog(file.name)) as journal:
         code = run_playbooks(
             project,
             console,

@@ -19,7 +19,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Verdict
 from pyplay.planning.predict.current_values import CurrentValues
-from pyplay.planning.predict.forecast_log import Journal, variables_of
+from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
 from pyplay.planning.predict.lookups import PlannedLookups
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about
@@ -64,8 +64,8 @@ class PlanMode(RunMode):
         self._rounds: dict[str, PlanRound] = {}
 
     @cached_property
-    def _journal(self) -> Journal:
-        return Journal(self._path)
+    def _journal(self) -> ForecastLog:
+        return ForecastLog(self._path)
 
     def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
         """Return `lookups`, wrapped so that their results can be unknown."""
@@ -96,7 +96,7 @@ class PlanMode(RunMode):
 class _Terms(NamedTuple):
     """How the items of one task are planned. See `ItemProbe` and `PlannedItem`."""
 
-    journal: Journal
+    journal: ForecastLog
     routes: dict[str, object]
     only_shown: bool
     action_run: TaskRunFactory | None

@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
     from pyplay.ledger.resources.model import Resource
-    from pyplay.planning.predict.forecast_log import Journal
+    from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 
@@ -65,7 +65,7 @@ class ItemProbe:
     def __init__(
         self,
         recorder: ItemRecorder,
-        journal: Journal,
+        journal: ForecastLog,
         turn: Callable[[int], Awaitable[None]],
         routes: dict[str, object],
     ) -> None:

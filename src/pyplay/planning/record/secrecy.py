@@ -1,4 +1,4 @@
-"""Decide which arguments and resource attributes the ledger must encrypt ("seal").
+"""Decide which arguments and resource attributes the ledger must encrypt.
 
 The ledger is the database of applied resources. A run cannot know all its secrets, because a password may come from a
 lookup, the environment or another task's result. Arguments are therefore encrypted by default, with two exceptions:
@@ -62,7 +62,7 @@ class Secrecy:
         unchanged.
         """
         secret_names = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
-        sealed = tuple(
+        encrypted = tuple(
             name
             for name, value in portable_arguments(call.args).items()
             if self._private
@@ -70,8 +70,8 @@ class Secrecy:
             or not self._is_plain(name, value, content, declares=declared is not None)
         )
         values = [text for name in secret_names if "update" not in name for text in _texts(call.args[name]) if text]
-        resources = tuple(self._mark_resource(each, values, sealed=bool(sealed)) for each in call.resources)
-        if (sealed or not self._shows_diff) and any(each.changes and _has_text(each) for each in resources):
+        resources = tuple(self._mark_resource(each, values, encrypted=bool(encrypted)) for each in call.resources)
+        if (encrypted or not self._shows_diff) and any(each.changes and _has_text(each) for each in resources):
             text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
             is_hidden = self._private or not self._shows_diff or holds_secret([call.args, text], self._secrets)
             marker = SECRET_TEXT if is_hidden else PLAIN_TEXT
@@ -79,7 +79,7 @@ class Secrecy:
                 replace(each, secret=tuple(sorted({*each.secret, marker}))) if _has_text(each) else each
                 for each in resources
             )
-        return replace(call, secret=sealed, resources=resources)
+        return replace(call, secret=encrypted, resources=resources)
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
         """Whether the argument `name` may be stored unencrypted.
@@ -97,10 +97,10 @@ class Secrecy:
     def _is_literal(self, name: str) -> bool:
         return name in self._raw_args and _is_literal(self._raw_args[name])
 
-    def _mark_resource(self, resource: Resource, values: Collection[str], *, sealed: bool) -> Resource:
+    def _mark_resource(self, resource: Resource, values: Collection[str], *, encrypted: bool) -> Resource:
         """Return `resource` with its secret attributes marked.
 
-        `values` are the values of the call's secret arguments. `sealed` means that some argument is encrypted. Content
+        `values` are the values of the call's secret arguments. `encrypted` means that some argument is encrypted. Content
         digests are then secret, too, because they would let an attacker check guesses.
         """
 
@@ -113,11 +113,11 @@ class Secrecy:
             names |= {*before, *after} - {"type"}
         elif reveals_secret([*before.values(), *after.values()]):
             names |= {name for name in (*before, *after) if reveals_secret([before.get(name), after.get(name)])}
-        if sealed:
+        if encrypted:
             names |= set(DIGESTS)
         if reveals_secret([identity, *resource.needs]) or (self._private and not self._has_literal_name(identity)):
             names.add(IDENTITY)
-        elif (sealed and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
+        elif (encrypted and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
             names.add(SELECTOR)
         return replace(resource, secret=tuple(sorted(names))) if names else resource
 

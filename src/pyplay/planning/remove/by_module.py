@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.planning.model.removals import Disposition, Outcome, Removal, Status
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import Call
 from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.protocol import IDS
@@ -21,14 +21,14 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
 
 MAX_REASON_LENGTH = 500
-_CHANGED = Outcome(Status.LEFT, "it has changed since pyplay applied it")
+_CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it")
 _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 """Attributes that are derived from another attribute, and have no option of their own."""
 
 
-def failure(result: Mapping[str, Any]) -> Outcome:
+def failure(result: Mapping[str, Any]) -> RemovalAnswer:
     """Return the outcome of a call that failed."""
-    return Outcome(Status.FAILED, str(result.get("msg")).strip()[:MAX_REASON_LENGTH])
+    return RemovalAnswer(Status.FAILED, str(result.get("msg")).strip()[:MAX_REASON_LENGTH])
 
 
 class ModuleUndo:
@@ -75,7 +75,7 @@ class ModuleUndo:
 
         return {option: fill(value) if isinstance(value, str) else value for option, value in options.items()}
 
-    async def run(self, remote: Remote, leaving: Collection[ResourceId], *, check: bool) -> Outcome:
+    async def run(self, remote: Remote, leaving: Collection[ResourceId], *, check: bool) -> RemovalAnswer:
         """Try the call in check mode, and then make it for real unless `check` is set.
 
         `leaving` holds all resources that are being removed. If the call would affect a resource outside that set, the
@@ -83,7 +83,7 @@ class ModuleUndo:
         """
         note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
         if not self._undo_options:
-            return Outcome(Status.LEFT if note else Status.GONE, note)
+            return RemovalAnswer(Status.LEFT if note else Status.GONE, note)
         if self._granted is not None:
             await self._keep_other_groups(remote, self._granted)
         probe = await examine(remote, self._module, self._args, Terms(), check_mode=True)
@@ -91,13 +91,13 @@ class ModuleUndo:
         if outcome is None and self._removal.rule.if_unchanged:
             outcome = await self._reason_if_changed(remote)
         if outcome is not None or check:
-            return outcome or Outcome(Status.DONE, note)
+            return outcome or RemovalAnswer(Status.DONE, note)
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
         finding = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
         if finding.contradicted:
             return _CHANGED
         result = finding.result if finding.result.get("failed") else await self._fix_groups(remote, finding.resources)
-        return failure(result) if result.get("failed") else Outcome(Status.DONE, note)
+        return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note)
 
     async def _keep_other_groups(self, remote: Remote, granted: set[str]) -> None:
         """Make the call take the user out of the `granted` groups, and leave all other memberships as they are now."""
@@ -107,31 +107,31 @@ class ModuleUndo:
                 self._args["groups"] = sorted(groups_of(resource.before) - granted)
                 self._expected["groups"] = resource.before["groups"]
 
-    async def _reason_if_changed(self, remote: Remote) -> Outcome | None:
+    async def _reason_if_changed(self, remote: Remote) -> RemovalAnswer | None:
         """Try the original call in check mode. Return None if the resource is still as that call left it."""
         result = (await examine(remote, self._module, self._original_args, Terms(), check_mode=True)).result
         if result.get("failed") or result.get("skipped"):
             return failure(result)
         return _CHANGED if result.get("changed") else None
 
-    def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> Outcome | None:
+    def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> RemovalAnswer | None:
         """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""
         removal = self._removal
         own = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
         if own is not None and own.before is None and removal.entry.attributes is not None:
-            return Outcome(Status.GONE)
+            return RemovalAnswer(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = failure(probe.result)
             return (
-                Outcome(Status.LEFT, f"cannot be undone: {failed.reason}")
+                RemovalAnswer(Status.LEFT, f"cannot be undone: {failed.reason}")
                 if removal.former and removal.rule.roll_back
                 else failed
             )
         if not probe.result.get("changed"):
-            return Outcome(Status.GONE)
+            return RemovalAnswer(Status.GONE)
         others = [resource for resource in probe.resources if _is_affected(resource) and resource.id not in leaving]
         if own is None or others:
-            return Outcome(Status.LEFT, "its module would change another resource, too")
+            return RemovalAnswer(Status.LEFT, "its module would change another resource, too")
         observed, former = own.before or {}, removal.former or {}
         differs = any(
             observed.get(name, value) not in (value, former.get(name)) for name, value in self._expected.items()

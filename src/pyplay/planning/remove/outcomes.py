@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.base import Transaction
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Entry, Key, Ownership
-from pyplay.planning.model.removals import Disposition, Outcome, Removal, Status
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.dispositions import hand_over, other_claims
 from pyplay.startup.dataclass import replace
 
@@ -18,13 +18,13 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
 
-def users_named(removal: Removal, outcome: Outcome) -> list[Key]:
+def users_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
     """Return the keys of the resources that, according to the host, still need the resource of `removal`."""
     kinds = removal.neighbours.kinds
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
 
-def apply_probe(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
+def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, Entry]) -> Removal:
     """Return `removal` updated with the `outcome` of trying it in check mode.
 
     `entries` are the entries that remain on the same machine.
@@ -66,7 +66,7 @@ def without_claims(entry: Entry, removal: Removal) -> Entry:
 
 def batch_of(
     entries: Mapping[Key, Entry],
-    completed: Sequence[tuple[Removal, Outcome]],
+    completed: Sequence[tuple[Removal, RemovalAnswer]],
     update_entry: Callable[[Entry, Removal], Entry] = without_claims,
 ) -> Transaction:
     """Return the ledger writes that record the `completed` removals.

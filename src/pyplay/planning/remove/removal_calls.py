@@ -24,7 +24,7 @@ from pyplay.ledger.resources.contents import describe_contents, validate_content
 from pyplay.ledger.resources.kept import PLACE, merge_undo_data
 from pyplay.ledger.resources.undo import PARTS
 from pyplay.ledger.undo_texts import with_texts
-from pyplay.planning.model.removals import Disposition, Outcome, Removal, Status
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.record.examine import place_of
 from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
@@ -69,9 +69,9 @@ class RemovalCall:
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
 
-    async def __call__(self, connect: Connect) -> list[Outcome]:
+    async def __call__(self, connect: Connect) -> list[RemovalAnswer]:
         """Return the outcomes in order. Unless `check` is set, stop at the first resource that is not removed."""
-        outcomes: list[Outcome] = []
+        outcomes: list[RemovalAnswer] = []
         for removals, items in self._calls():
             try:
                 answers = await self._remove_with_actions(connect, removals, items)
@@ -87,22 +87,22 @@ class RemovalCall:
 
     async def _remove_with_actions(
         self, connect: Connect, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
-    ) -> list[Outcome]:
+    ) -> list[RemovalAnswer]:
         """Carry out the removals of one call, and run their `action_trigger` actions.
 
         Only the first removal of a call can have `before` actions, and only the last can have `after` actions.
         """
         first = removals[0]
         if (route := self._safe_route(first)) is None:
-            return [Outcome(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
+            return [RemovalAnswer(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
         seen, known = await connect.identify(route), self._ledger.document(MACHINE, first.machine).body
         if not all(may_use(known, seen, each.key, each.claim) for each in removals):
-            return [Outcome(Status.FAILED, _OTHER_MACHINE)] * len(removals)
+            return [RemovalAnswer(Status.FAILED, _OTHER_MACHINE)] * len(removals)
         for each in removals:
             connect(route).check_allowed(each.claim.module)
         before, halts = await _run_actions(connect, self._ledger, () if self._check else first.before)
         if halts:
-            return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
+            return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=before, halts=True)]
         if items:
             *others, answer = await self._remove_directly(connect(route, check_mode=self._check), items)
         else:
@@ -191,10 +191,10 @@ class RemovalCall:
         readings = (self._ledger.arguments(claim.arguments) for claim in claims)
         return next((arguments for arguments in readings if arguments is not None), None)
 
-    async def _remove_by_module(self, connect: Connect, removal: Removal) -> Outcome:
+    async def _remove_by_module(self, connect: Connect, removal: Removal) -> RemovalAnswer:
         arguments = self._arguments(removal)
         if arguments is None:
-            return Outcome(Status.FAILED, "its arguments are encrypted with another key")
+            return RemovalAnswer(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         kept = self._undo_data(removal)
         altered = kept.get("altered", removal.entry.attributes or {})
@@ -209,12 +209,12 @@ class RemovalCall:
             place = await place_of(remote, removal.claim.module, arguments)
             made_in = json.loads(self._ledger.content(removal.entry.kept) or "{}").get(PLACE)
             if place is not None and (not place or place != made_in):
-                return Outcome(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
+                return RemovalAnswer(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
         return outcome
 
-    async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[Outcome]:
+    async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[RemovalAnswer]:
         options: dict[str, Any] = {"examiner": _undo_module, "check_mode": self._check}
         result = await remote.module("ansible.builtin.ping", {**_arguments_for(items), "state": self._state}, **options)
         answers = result.get("answers")
@@ -309,16 +309,16 @@ def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def outcome_of(answer: Any) -> Outcome:
+def outcome_of(answer: Any) -> RemovalAnswer:
     """Validate and return the outcome that a host reported."""
     if not is_map(answer) or answer.get("status") not in list(Status):
-        return Outcome(Status.FAILED, "the host's answer is not valid")
+        return RemovalAnswer(Status.FAILED, "the host's answer is not valid")
     edited = _texts(answer.get("edited"))
     reason = str(answer.get("reason") or "")[:MAX_REASON_LENGTH]
     contents = validate_contents(answer.get("contents"))
     if contents := contents if contents and "files" in contents else None:
         reason = f"{describe_contents(contents)}; cannot be undone"
-    return Outcome(
+    return RemovalAnswer(
         Status(answer["status"]),
         reason,
         _texts(answer.get("needed_by")),

@@ -22,7 +22,7 @@ from pyplay.ledger.model import IDENTITY
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.ledger.resources.undo import PARTS
-from pyplay.planning.model.removals import Disposition, Outcome, Removal, Status
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.dispositions import describe
@@ -166,11 +166,11 @@ class Remover:
 
     def probe(self, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
         """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
-        outcomes: dict[Key, Outcome] = {}
+        outcomes: dict[Key, RemovalAnswer] = {}
         removals = list(map(self._keep_if_undecryptable, removals))
 
-        def on_outcomes(requested: Sequence[Removal], answers: Sequence[Outcome]) -> None:
-            missing = answers[-1] if answers[-1].status is Status.FAILED else Outcome(Status.FAILED, "no answer")
+        def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
+            missing = answers[-1] if answers[-1].status is Status.FAILED else RemovalAnswer(Status.FAILED, "no answer")
             outcomes.update(dict.fromkeys((removal.key for removal in requested), missing))
             outcomes.update(zip((removal.key for removal in requested), answers, strict=False))
 
@@ -193,7 +193,7 @@ class Remover:
     def _direct_call(
         self,
         removals: Iterable[Removal],
-        on_outcomes: Callable[[Sequence[Removal], Sequence[Outcome]], None],
+        on_outcomes: Callable[[Sequence[Removal], Sequence[RemovalAnswer]], None],
         *,
         check: bool,
         diff: bool = False,
@@ -212,10 +212,10 @@ class Remover:
         from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.planning.remove.removal_calls import RemovalCall  # noqa: PLC0415
 
-        def on_answer(machine: str, answer: DirectCallFailure | Sequence[Outcome]) -> None:
+        def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
             on_outcomes(
                 requested[machine],
-                [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer,
+                [RemovalAnswer(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer,
             )
 
         direct_calls = {
@@ -225,16 +225,16 @@ class Remover:
         connection_vars = {name: body.get("words", {}) for name, body in records.items()}
         call_hosts(self.project, direct_calls, connection_vars=connection_vars, on_answer=on_answer)
 
-    def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, Outcome] | None = None) -> None:
+    def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
         for scope, group in group_removals(removals, lambda removal: removal.key.scope).items():
-            completed = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in group]
+            completed = [(removal, (outcomes or {}).get(removal.key, RemovalAnswer(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
             for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
                 self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.fate] += 1
                 self.done += [removal] if removal.changes and outcome.status is Status.DONE else []
 
-    def _batch(self, scope: str, completed: Sequence[tuple[Removal, Outcome]]) -> Transaction:
+    def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
         return batch_of(self.ledger.entries(scope), completed, self._settle)
 
     def carry_out(self, removals: Sequence[Removal], stack: str, operation: str, undoes: str = "") -> tuple[int, str]:
@@ -275,7 +275,7 @@ class Remover:
         self,
         by_machine: Mapping[str, Sequence[Removal]],
         requested: Sequence[Removal],
-        answers: Sequence[Outcome],
+        answers: Sequence[RemovalAnswer],
     ) -> None:
         """Record a machine's completed removals in the ledger, and report the first incomplete one."""
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
@@ -296,7 +296,7 @@ class Remover:
             for complaint in outcome.complaints:
                 self.print_line(f"On {requested[0].machine}, {complaint}")
         if first_incomplete is not None:
-            outcome = outcomes.get(first_incomplete.key, Outcome(Status.FAILED, "it was not reached"))
+            outcome = outcomes.get(first_incomplete.key, RemovalAnswer(Status.FAILED, "it was not reached"))
             is_left = outcome.status is Status.LEFT
             self._code = max(self._code, StaleError.exit_code if is_left else FAILED)
             problem = "no longer matches the plan, and stopped" if is_left else "failed"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
-from pyplay.planning.model.removals import Outcome, Removal, Status
+from pyplay.planning.model.removals import Removal, RemovalAnswer, Status
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.outcomes import batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.direct_mode import Connect
 
 
-async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: Connect) -> Outcome:
+async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: Connect) -> RemovalAnswer:
     """Carry out the planned `removals`, and record them in the ledger. All must be for the same machine or endpoint.
 
     Nothing is removed unless all of the removals still match the plan.
@@ -32,24 +32,24 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
             planned.ownership,
             planned.tainted,
         ):
-            return Outcome(Status.LEFT, f"{describe(planned)} has been recorded again since the plan")
+            return RemovalAnswer(Status.LEFT, f"{describe(planned)} has been recorded again since the plan")
     if failure := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
         return failure
     outcomes = await RemovalCall(ledger, changing, check=False)(connect)
     completed = [pair for pair in zip(changing, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
     if len(completed) == len(changing):
-        completed += [(each, Outcome(Status.DONE)) for each in removals if not each.changes]
+        completed += [(each, RemovalAnswer(Status.DONE)) for each in removals if not each.changes]
     update(ledger, lambda: batch_of(ledger.entries(scope), completed))
     complaints = tuple(text for each in outcomes for text in each.complaints)
-    return _first_failure(changing, outcomes) or Outcome(Status.DONE, complaints=complaints)
+    return _first_failure(changing, outcomes) or RemovalAnswer(Status.DONE, complaints=complaints)
 
 
-def _first_failure(removals: Sequence[Removal], outcomes: Sequence[Outcome]) -> Outcome | None:
+def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]) -> RemovalAnswer | None:
     """Return the outcome that explains why some of `removals` were not made, or None if all were made."""
-    for removal, outcome in zip(removals, (*outcomes, Outcome(Status.FAILED, "no answer")), strict=False):
+    for removal, outcome in zip(removals, (*outcomes, RemovalAnswer(Status.FAILED, "no answer")), strict=False):
         if outcome.halts:
-            return Outcome(Status.FAILED, outcome.complaints[-1])
+            return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
         if outcome.status in (Status.LEFT, Status.FAILED):
             reason = shown_reason(removal, outcome.reason)
-            return Outcome(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
+            return RemovalAnswer(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
     return None

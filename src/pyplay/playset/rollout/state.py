@@ -60,7 +60,7 @@ class Override(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class JobEnd:
     """How a job ended.
 
     Attributes:

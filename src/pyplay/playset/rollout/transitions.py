@@ -17,8 +17,8 @@ from pyplay.playset.rollout.state import (
     NEW_REVISION,
     Health,
     Job,
+    JobEnd,
     Member,
-    Outcome,
     Phase,
     Rollout,
 )
@@ -161,7 +161,7 @@ def recover(rollout: Rollout, now: float) -> Rollout:
     return rollout.updated(members, fresh_after=now)
 
 
-def finish(rollout: Rollout, playset: Playset, name: str, outcome: Outcome, now: float) -> Rollout:
+def finish(rollout: Rollout, playset: Playset, name: str, outcome: JobEnd, now: float) -> Rollout:
     """Return the rollout after the job of the member `name` has ended."""
     job, member = rollout.members[name].job, replace(rollout.members[name], job=None)
     succeeded = outcome.health is Health.HEALTHY
@@ -195,7 +195,7 @@ def _without_hosts(rollout: Rollout, taken: Mapping[str, Sequence[str]]) -> Roll
     )
 
 
-def _after_drift_check(member: Member, outcome: Outcome, now: float) -> Member:
+def _after_drift_check(member: Member, outcome: JobEnd, now: float) -> Member:
     """Return the member after a drift check. If the check itself failed, the health stays the same."""
     if outcome.health is Health.DEGRADED:
         return restart(replace(member, synced_at=None), outcome.reason, now)
@@ -206,7 +206,7 @@ def _after_drift_check(member: Member, outcome: Outcome, now: float) -> Member:
     return member
 
 
-def _after_sync(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+def _after_sync(member: Member, playset: Playset, outcome: JobEnd, now: float) -> Member:
     member = replace(member, synced_at=now, failures=0, stalled=False, not_before=0, hosts=outcome.hosts)
     applied = (member.live.revision, member.live.commit) if member.live else member.applied
     member = replace(member, applied=applied, requested=False, orphans=outcome.orphans)
@@ -215,7 +215,7 @@ def _after_sync(member: Member, playset: Playset, outcome: Outcome, now: float) 
     return member.with_phase(Phase.HEALTHY, outcome.reason, now, health=Health.HEALTHY, checked_at=now)
 
 
-def _after_failure(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+def _after_failure(member: Member, playset: Playset, outcome: JobEnd, now: float) -> Member:
     member = replace(member, failures=member.failures + 1, hosts=outcome.hosts)
     if outcome.final or member.failures > playset.retry.limit:
         return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=outcome.health, stalled=True)
@@ -224,7 +224,7 @@ def _after_failure(member: Member, playset: Playset, outcome: Outcome, now: floa
     return member.with_phase(Phase.PENDING, reason, now, not_before=now + delay)
 
 
-def _after_health_check(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+def _after_health_check(member: Member, playset: Playset, outcome: JobEnd, now: float) -> Member:
     member = replace(member, checked_at=member.job_started, not_before=now + playset.interval, hosts=outcome.hosts)
     if outcome.health is Health.HEALTHY:
         reason = member.reason if member.phase is Phase.HEALTHY else "its health checks passed"

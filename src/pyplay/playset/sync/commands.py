@@ -12,7 +12,7 @@ from pyplay.planning.render.plan_text import PlanText
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import file_lock
-from pyplay.playset.rollout.state import Health, Outcome
+from pyplay.playset.rollout.state import Health, JobEnd
 from pyplay.playset.search_paths import SearchPaths, requirements_directory, search_paths
 from pyplay.playset.snapshots import Snapshots, file_in, staging_directory
 from pyplay.playset.sync.outcomes import plan_outcome, run_outcome
@@ -56,7 +56,7 @@ class Setup:
 class CommandError(Exception):
     """A command of an application failed. `outcome` describes the failure."""
 
-    def __init__(self, outcome: Outcome) -> None:
+    def __init__(self, outcome: JobEnd) -> None:
         super().__init__(outcome.reason)
         self.outcome = outcome
 
@@ -99,11 +99,11 @@ class Commands:
         _require_success(run_outcome(code, errors, ()))
         return document
 
-    def apply(self) -> Outcome:
+    def apply(self) -> JobEnd:
         """Apply the saved plan."""
         return self._on_hosts(["apply", self._lock_timeout_option, f"{self.scratch}/plan"], self._search_paths)
 
-    def destroy(self) -> Outcome:
+    def destroy(self) -> JobEnd:
         """Remove all resources that the ledger records for the application."""
         return self._on_hosts([*self._destroy_arguments(), "--auto-approve"], self._search_paths)
 
@@ -121,7 +121,7 @@ class Commands:
         stack = f"--stack={self.application.name}"
         return ["destroy", stack, self._lock_timeout_option, *self._inventory(), self._variables()]
 
-    def play(self, play: Mapping[str, Any], timeout: float | None = None) -> Outcome:
+    def play(self, play: Mapping[str, Any], timeout: float | None = None) -> JobEnd:
         """Run `play`, such as the health checks, on the application's hosts.
 
         The play is written to a file next to the playbook, so that it finds the same roles and variables.
@@ -133,7 +133,7 @@ class Commands:
         environ = {**self._search_paths, "PYPLAY_LEDGER": "never"}
         return self._on_hosts(["playbook", *self._selection(), str(path)], environ, timeout)
 
-    def _on_hosts(self, args: list[str], environ: Mapping[str, str], timeout: float | None = None) -> Outcome:
+    def _on_hosts(self, args: list[str], environ: Mapping[str, str], timeout: float | None = None) -> JobEnd:
         code, output = self._run([*args, *self.setup.options], environ, timeout)
         return _require_success(run_outcome(code, output, set(self.application.hosts)))
 
@@ -201,7 +201,7 @@ class Commands:
         return paths.environ()
 
 
-def _require_success(outcome: Outcome) -> Outcome:
+def _require_success(outcome: JobEnd) -> JobEnd:
     if outcome.health is not Health.HEALTHY:
         raise CommandError(outcome)
     return outcome

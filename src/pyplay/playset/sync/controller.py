@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
     from pyplay.playset.definition.model import Playset
-    from pyplay.playset.rollout.state import Member, Outcome, Rollout
+    from pyplay.playset.rollout.state import JobEnd, Member, Rollout
     from pyplay.playset.sync.store import RolloutStore
 
 _POLL_SECONDS = 0.5  # how often the ledger is checked for an operator's commands, such as `pyplay rollout pause`
@@ -37,7 +37,7 @@ _MAX_THREADS = 1024
 class Jobs(Protocol):
     """The interface for running jobs."""
 
-    def run(self, playset: Playset, member: Member) -> Outcome:
+    def run(self, playset: Playset, member: Member) -> JobEnd:
         """Run `member.job` on the revision `member.live`. Several threads call this method at once."""
         ...
 
@@ -143,7 +143,7 @@ class Controller:
         if not managed.running or (forever and jobs <= {None, Job.CHECK, Job.DRIFT}):
             self._announce(managed, now)
 
-    def _on_job_done(self, managed: ManagedPlayset, name: str, future: Future[Outcome]) -> None:
+    def _on_job_done(self, managed: ManagedPlayset, name: str, future: Future[JobEnd]) -> None:
         def record() -> None:
             self.change(managed, lambda rollout: finish(rollout, managed.playset, name, future.result(), self._clock()))
             managed.running.remove(name)

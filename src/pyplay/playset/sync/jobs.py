@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.projects import has_resources
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
-from pyplay.playset.rollout.state import Health, Job, Member, Outcome, Rollout
+from pyplay.playset.rollout.state import Health, Job, JobEnd, Member, Rollout
 from pyplay.playset.sync.claims import SHARED, Reservations
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
 from pyplay.playset.sync.handover import departures, hand_over, left_behind
@@ -46,7 +46,7 @@ class ProcessJobs:
     def __init__(self, setup: Setup, children: Children, ledger: Ledger) -> None:
         self._setup, self._children, self._ledger, self.reservations = setup, children, ledger, Reservations(ledger)
 
-    def run(self, playset: Playset, member: Member) -> Outcome:
+    def run(self, playset: Playset, member: Member) -> JobEnd:
         """Do the member's job."""
         try:
             with self._commands(playset, member.live or member.target, str(member.job)) as commands:
@@ -88,7 +88,7 @@ class ProcessJobs:
         """End all running jobs now."""
         self._children.cancel()
 
-    def _run_job(self, member: Member, commands: Commands) -> Outcome:
+    def _run_job(self, member: Member, commands: Commands) -> JobEnd:
         job, playset, application = member.job, commands.playset, commands.application
         if job is Job.SYNC:
             return self._sync(member, commands)
@@ -96,15 +96,15 @@ class ProcessJobs:
             return drift_outcome(commands.plan())
         if job is Job.CHECK and application.spec["health"] and application.hosts:
             outcome = commands.play(application.spec["health"], max(_MIN_CHECK_TIMEOUT, playset.progress_deadline))
-            return Outcome(hosts=dict.fromkeys(outcome.hosts, "ok"))
+            return JobEnd(hosts=dict.fromkeys(outcome.hosts, "ok"))
         if job is Job.DESTROY:
             if playset.on_delete and member.live and application.hosts:
                 commands.play(playset.on_delete)
             if has_resources(self._ledger, application.name):
                 return commands.destroy()
-        return Outcome()  # recovery only has to acquire the lock
+        return JobEnd()  # recovery only has to acquire the lock
 
-    def _sync(self, member: Member, commands: Commands) -> Outcome:
+    def _sync(self, member: Member, commands: Commands) -> JobEnd:
         """Plan and apply, and then take over the resources on the hosts that came from other applications."""
         playset, has_left = commands.playset, departures(self._ledger, commands.playset.name)
         plan = commands.plan(save=True, prune=member.is_rolled_back and member.prunes)
@@ -138,14 +138,14 @@ def _takeover_note(other: str, hosts: Sequence[str], left: Sequence[str]) -> str
     return f"Took over {', '.join(hosts)} from {other}{rest}."
 
 
-def _outcome_of(error: Exception) -> Outcome:
+def _outcome_of(error: Exception) -> JobEnd:
     if isinstance(error, CommandError):
         return error.outcome
     if isinstance(error, AuthorError):
         diagnostic = error.diagnostics[0]
-        return Outcome(
+        return JobEnd(
             Health.DEGRADED,
             "; ".join(filter(None, (diagnostic.message, diagnostic.help))),
             final=diagnostic.code == SHARED,
         )
-    return Outcome(Health.DEGRADED, summary(error))
+    return JobEnd(Health.DEGRADED, summary(error))

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playset.rollout.state import Health, Outcome
+from pyplay.playset.rollout.state import Health, JobEnd
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -23,7 +23,7 @@ _ERROR = re.compile(
 )
 
 
-def run_outcome(code: int, output: str, hosts: Collection[str]) -> Outcome:
+def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
     """Return the outcome of a command from its exit code and the end of its output."""
     states = {
         host: "failed" if int(failed) else "unreachable" if int(unreachable) else "changed" if int(changed) else "ok"
@@ -32,7 +32,7 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> Outcome:
     }
     last_line = output.strip().rpartition("\n")[2]
     if code == 0:
-        return Outcome(Health.HEALTHY, last_line[:_MAX_REASON], states)
+        return JobEnd(Health.HEALTHY, last_line[:_MAX_REASON], states)
     if failures := [match for match in _FAILURE.finditer(output) if states.get(match[1]) in ("failed", "unreachable")]:
         # Report the last failure of the host whose name sorts first, so that the reason does not depend on timing.
         failure = min(reversed(failures), key=lambda match: match[1])
@@ -44,17 +44,17 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> Outcome:
     return _failure(error[1] or error[2] if error else f"exit code {code}: {last_line}", states)
 
 
-def plan_outcome(plan: Mapping[str, Any]) -> Outcome:
+def plan_outcome(plan: Mapping[str, Any]) -> JobEnd:
     """Return the outcome of planning, from the plan's document."""
     states = {host: group["status"] for group in plan["groups"] for host in group["hosts"]}
     for group in plan["groups"]:
         if group["status"] != "planned":
             reasons = [step["reason"] for step in group["steps"] if step["verdict"] == "failure"]
             return _failure(f"plan: {group['hosts'][0]}: {reasons[-1] if reasons else group['status']}", states)
-    return Outcome(hosts=states) if states else _failure("plan: no play of the playbook matches its hosts", states)
+    return JobEnd(hosts=states) if states else _failure("plan: no play of the playbook matches its hosts", states)
 
 
-def drift_outcome(plan: Mapping[str, Any]) -> Outcome:
+def drift_outcome(plan: Mapping[str, Any]) -> JobEnd:
     """Return a `DEGRADED` outcome if `plan` would change any resource.
 
     Commands and other actions run every time, so they do not count as drift.
@@ -62,7 +62,7 @@ def drift_outcome(plan: Mapping[str, Any]) -> Outcome:
     for group in plan["groups"]:
         for resource in (item for step in group["steps"] for item in step["resources"] if item["change"] != "none"):
             return _failure(f"drift: {resource['kind']}:{resource['id']} on {group['hosts'][0]}", {})
-    return Outcome()
+    return JobEnd()
 
 
 def orphans_of(plan: Mapping[str, Any]) -> tuple[str, ...]:
@@ -76,6 +76,6 @@ def orphans_of(plan: Mapping[str, Any]) -> tuple[str, ...]:
     )
 
 
-def _failure(reason: str, states: Mapping[str, str]) -> Outcome:
+def _failure(reason: str, states: Mapping[str, str]) -> JobEnd:
     is_unknown = "unreachable" in states.values() and "failed" not in states.values()
-    return Outcome(Health.UNKNOWN if is_unknown else Health.DEGRADED, " ".join(reason.split())[:_MAX_REASON], states)
+    return JobEnd(Health.UNKNOWN if is_unknown else Health.DEGRADED, " ".join(reason.split())[:_MAX_REASON], states)

@@ -51,7 +51,7 @@ class AnsibleJSONEncoder(json.JSONEncoder):
 
 def _with_ciphertexts(value: Any) -> Any:
     if isinstance(value, DecryptedText | VaultText):
-        return {"__ansible_vault": str.__str__(value.sealed if isinstance(value, DecryptedText) else value)}
+        return {"__ansible_vault": str.__str__(value.ciphertext if isinstance(value, DecryptedText) else value)}
     if is_map(value):
         return {key: _with_ciphertexts(member) for key, member in value.items()}
     return [_with_ciphertexts(member) for member in value] if is_list(value) else value

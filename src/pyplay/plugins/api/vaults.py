@@ -25,7 +25,7 @@ class VaultHelper:
         """Return the ciphertext of `value`, or None if it was never encrypted."""
         del with_tags
         if isinstance(value, DecryptedText):
-            return str.__str__(value.sealed)
+            return str.__str__(value.ciphertext)
         return str.__str__(value) if isinstance(value, VaultText) else None
 
 

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Origin
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
@@ -45,7 +45,7 @@ class RunAccess:
     settings: Settings
     options: RunOptions
     inventory: Inventory
-    variables: Variables
+    variables: TemplarSource
     playbooks: Sequence[LoadedPlaybook]
     tasks: Mapping[int, Task]
     mask: Callable[[str], str]

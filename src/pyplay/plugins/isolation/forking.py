@@ -32,7 +32,7 @@ from pyplay.startup.portable import possible_descriptors
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-Outcome = tuple[Any, BaseException | None]
+ValueOrError = tuple[Any, BaseException | None]
 MAX_PRINTED_BYTES = 1 << 14
 _PIPE_BYTES = 1 << 16
 _PARENT_CHECK_MS = 1000
@@ -68,7 +68,7 @@ class Parent:
         with self._receiving:
             return self._channel.receive()
 
-    def answer(self, outcome: Outcome, descriptors: Sequence[int] = ()) -> None:
+    def answer(self, outcome: ValueOrError, descriptors: Sequence[int] = ()) -> None:
         """Send the final `outcome` to the parent. If this is a process that the plugin has forked, exit instead."""
         self.end_if_forked(outcome[1])
         with self._receiving:  # wait for the reply to any call that the plugin has abandoned
@@ -83,7 +83,7 @@ class Parent:
         with self._sending:
             self._channel.send(message, descriptors)
 
-    def _exchange(self, request: Any) -> Outcome:
+    def _exchange(self, request: Any) -> ValueOrError:
         with self._receiving:
             self._send(request)
             return self._channel.receive()
@@ -101,7 +101,7 @@ class Child:
         self._reap = weakref.finalize(self, _reap, os.getpid(), pid, channel, output)
         self._reap.atexit = False  # the child exits by itself when the parent does
 
-    def outcome(self, served: Any, deadline: float | None = None) -> Outcome:
+    def outcome(self, served: Any, deadline: float | None = None) -> ValueOrError:
         """Wait for the child's outcome. Meanwhile, run the methods that the child calls on the object `served`.
 
         Raises ChildEndedError or TimeoutError.
@@ -236,7 +236,7 @@ def _end_with_parent(parent: int, channel: int, session: bool) -> None:  # noqa:
     os.kill(0 if session else os.getpid(), signal.SIGKILL)
 
 
-def attempt(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Outcome:
+def attempt(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> ValueOrError:
     """Call `function` and return its outcome: (value, None), or (None, exception) if it raises."""
     try:
         return function(*args, **kwargs), None
@@ -244,7 +244,7 @@ def attempt(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Outco
         return None, error
 
 
-def unwrap_outcome(outcome: Outcome) -> Any:
+def unwrap_outcome(outcome: ValueOrError) -> Any:
     """Return the value of an outcome, or raise its error."""
     value, error = outcome
     if error is not None:

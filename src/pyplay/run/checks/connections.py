@@ -21,7 +21,7 @@ from pyplay.templating.syntax import has_template
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
@@ -34,7 +34,7 @@ class RouteCheck:
     A value that contains a template is not checked until the task runs.
     """
 
-    def __init__(self, project: Project, variables: Variables, hosts_of: Callable[[Play], Iterable[str]]) -> None:
+    def __init__(self, project: Project, variables: TemplarSource, hosts_of: Callable[[Play], Iterable[str]]) -> None:
         self._project, self._variables, self._hosts_of = project, variables, hosts_of
         self._checked: set[str] = set()
 

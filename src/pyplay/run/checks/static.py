@@ -24,7 +24,7 @@ from pyplay.templating.syntax import has_template
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
-    from pyplay.engine.context import Variables
+    from pyplay.engine.context import TemplarSource
     from pyplay.inventory.members import Host
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
@@ -33,7 +33,7 @@ _MAX_CHECKED_HOSTS = 200  # the maximum number of hosts whose variables are chec
 _LOCAL_ADDRESS_PREFIXES = ("localhost", "127.", "::1")
 
 
-def check_plays(project: Project, plays: Sequence[Play], variables: Variables, *, run: bool) -> None:
+def check_plays(project: Project, plays: Sequence[Play], variables: TemplarSource, *, run: bool) -> None:
     """Check `plays`: show warnings for possible problems, and raise PlaybookError for definite ones.
 
     `run` is true if the plays are about to run, and false for `--syntax-check`. Before a run, a play without hosts is
@@ -57,7 +57,7 @@ def check_plays(project: Project, plays: Sequence[Play], variables: Variables, *
         raise PlaybookError(errors)
 
 
-def check_syntax(project: Project, plays: Sequence[Play], variables: Variables) -> None:
+def check_syntax(project: Project, plays: Sequence[Play], variables: TemplarSource) -> None:
     """Check `plays` as `--syntax-check` does. Raises AuthorError."""
     from pyplay.engine import listing  # noqa: PLC0415  # a run does not need it
 
@@ -99,7 +99,7 @@ _SELF_CONTAINED_CODES = frozenset({
 def _find_problems(
     project: Project,
     plays: Sequence[Play],
-    variables: Variables,
+    variables: TemplarSource,
     *,
     run: bool,
     routes: bool = False,
@@ -172,7 +172,7 @@ class _TemplateChecker:
 class _PlayInfo:
     """Answers the checker's questions about plays, for which it needs the inventory or the variables."""
 
-    def __init__(self, project: Project, variables: Variables, *, run: bool) -> None:
+    def __init__(self, project: Project, variables: TemplarSource, *, run: bool) -> None:
         self._project, self._variables, self._run = project, variables, run
         self._hosts: dict[int, list[Host]] = {}
 

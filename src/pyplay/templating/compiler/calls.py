@@ -28,7 +28,7 @@ from pyplay.templating.identity import identified
 from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
-from pyplay.templating.vault_values import Sealed
+from pyplay.templating.vault_values import Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -148,7 +148,7 @@ def wrap_function(
         try:
             if lazy:
                 # `default` must not hide a vault value that could not be decrypted.
-                if args and type(args[0]) is Sealed and not is_marked_lazy:
+                if args and type(args[0]) is Undecryptable and not is_marked_lazy:
                     args[0].fail()
                 return args[0] if args and is_failed(args[0]) else identified(run(*args, **kwargs))
             result = run(
@@ -217,7 +217,7 @@ def _require_defined(arg: Any) -> Any:
         if isinstance(arg, Undefined):
             arg.fail()
         raise jinja2.UndefinedError(str(arg))
-    if type(arg) is Sealed:
+    if type(arg) is Undecryptable:
         arg.fail()
     return arg
 

@@ -12,7 +12,7 @@ from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, de
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, type_name
 from pyplay.templating.marks import lazy
-from pyplay.templating.vault_values import Sealed
+from pyplay.templating.vault_values import Undecryptable
 
 _LABEL = "filter_default"
 
@@ -57,7 +57,7 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
     del vault_id  # labels select among passwords, but there is only one here
     if isinstance(value, Undefined):
         raise_undefined(value)
-    if isinstance(value, Sealed):
+    if isinstance(value, Undecryptable):
         value = value.text
     if isinstance(value, VaultText):
         value = str.__str__(value)

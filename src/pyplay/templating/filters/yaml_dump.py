@@ -60,7 +60,7 @@ def _represent_encrypted(dumper: Any, value: VaultText) -> Any:
 
 
 def _represent_decrypted(dumper: Any, value: DecryptedText) -> Any:
-    return _represent_encrypted(dumper, value.sealed)
+    return _represent_encrypted(dumper, value.ciphertext)
 
 
 def _represent_mapping(dumper: Any, value: Mapping[Any, Any]) -> Any:

@@ -14,12 +14,12 @@ from pyplay.source.vault import Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined
 from pyplay.templating.marks import lazy
-from pyplay.templating.vault_values import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 KINDS: dict[str, tuple[type, ...]] = {
     "Origin": (Trusted, SourceMap, SourceList),
     "TrustedAsTemplate": (Trusted,),
-    "VaultedValue": (VaultText, Secret, Sealed, DecryptedText),
+    "VaultedValue": (VaultText, Secret, Undecryptable, DecryptedText),
 }
 """For each of ansible-core's tags, the pyplay types that count as having it."""
 

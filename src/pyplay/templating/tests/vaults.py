@@ -11,7 +11,7 @@ from pyplay.source.vault import HEADER, Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, short_repr
 from pyplay.templating.marks import lazy
-from pyplay.templating.vault_values import DecryptedText, Sealed
+from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 
 @lazy
@@ -19,7 +19,7 @@ def vault_encrypted(value: Any) -> bool:
     """Whether a value is encrypted (`!vault`) in the file that it comes from."""
     if isinstance(value, Undefined):
         raise_undefined(value)
-    return isinstance(value, (VaultText, Sealed, DecryptedText)) or (isinstance(value, Secret) and value.literal)
+    return isinstance(value, (VaultText, Undecryptable, DecryptedText)) or (isinstance(value, Secret) and value.literal)
 
 
 def vaulted_file(value: Any) -> bool:
