@@ -60,7 +60,7 @@ GENERAL = {
     "tasks/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
     "tasks/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "tasks/hosts/container_options.py": "the tables of engines",
-    "planning/record/ledger_view.py": "the answers to private prompts, to seal them",
+    "planning/record/ledger_view.py": "the answers to private prompts, to encrypt them",
     "planning/predict/current_values.py": "whether a variable that a task registered or set is still unknown",
     "plugins/api/variables.py": "what a plugin reads of its variables",
     "plugins/tasks/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",

@@ -16,11 +16,12 @@ from pyplay.source import inputs
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 _CONTROLLER_OPTIONS = ("remote_src", "regexp", "delimiter", "ignore_hidden", "decrypt", "src")
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Concatenate the fragments in `src` in name order and install the result at `dest`."""
     args = call.args
     if not args.get("src") or not args.get("dest"):
@@ -40,7 +41,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     return _as_assemble_result(result, data, src, folder)
 
 
-def _as_assemble_result(result: dict[str, Any], data: bytes, src: str, folder: str) -> dict[str, Any]:
+def _as_assemble_result(result: Result, data: bytes, src: str, folder: str) -> Result:
     """Convert copy's result to assemble's, which has only one diff (for the content) and always an MD5 sum."""
     diff: Any = result.pop("diff", None)
     converted = {**result, "src": src}

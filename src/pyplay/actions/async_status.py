@@ -5,16 +5,17 @@ The job's directory comes from the variable `ansible_async_dir`, or else from th
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.normal import module_name
 from pyplay.templating.own_variables import read_option
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the job's status, as the module on the host reports it."""
     args = dict(call.args)
     directory = await call.render(_directory, call)

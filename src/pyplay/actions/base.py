@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Task
     from pyplay.shipping.result import CallResult
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.templar import Templar
 
@@ -94,7 +95,7 @@ class Remote(Protocol):
     async def module(
         self,
         name: str,
-        args: Mapping[str, Any],
+        args: ModuleOptions,
         *,
         blobs: Mapping[str, bytes | str] | None = None,
         check_mode: bool | None = None,

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable
 
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "extends": "copy",
@@ -50,7 +51,7 @@ _ATTRIBUTE_OPTIONS = (
 )
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Copy `src` or `content` to `dest`."""
     args = call.args
     if boolean(args, "remote_src"):
@@ -178,7 +179,7 @@ class _TreeCopy:
         for entry, result in zip(self._directories[1:], known, strict=True):
             directories.append(result or await self._make_directory(entry))
 
-        async def file_result(entry: LocalPath, result: dict[str, Any] | None) -> dict[str, Any]:
+        async def file_result(entry: LocalPath, result: Result | None) -> Result:
             return result or await self._copy_file(entry)
 
         known = await batches.copy_files(self._files)
@@ -296,7 +297,7 @@ def _parents(paths: Iterable[str]) -> set[str]:
     return parents
 
 
-def _diffs(result: dict[str, Any]) -> list[Any]:
+def _diffs(result: Result) -> list[Any]:
     diff = result.get("diff")
     if not diff:
         return []

@@ -18,6 +18,7 @@ from pyplay.source.paths import is_dir, is_file
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "extends": "fetch",
@@ -35,7 +36,7 @@ _FAILURE_KEYS = (
 """What a host may say if it sends no file. No paths: later tasks take those for what the playbook chose."""
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Fetch `src` and save it as `dest/HOST/SRC`, or directly at `dest` if `flat` is set."""
     src, dest = text(call.args, "src"), text(call.args, "dest")
     if not src or not dest:
@@ -79,7 +80,7 @@ async def _expand_home(call: ActionCall, src: str, dest: str) -> str:
 
 
 def _finish(
-    module_result: dict[str, Any], incoming: _IncomingFile, target: Path, src: str, *, validate: bool
+    module_result: Result, incoming: _IncomingFile, target: Path, src: str, *, validate: bool
 ) -> dict[str, Any]:
     """Move the received file into place, and return the task's result."""
     if not module_result.get("sent"):
@@ -93,7 +94,7 @@ def _finish(
     return {**result, "changed": True, "remote_md5sum": None}
 
 
-async def _describe(call: ActionCall, incoming: _IncomingFile, target: Path, result: dict[str, Any]) -> dict[str, Any]:
+async def _describe(call: ActionCall, incoming: _IncomingFile, target: Path, result: Result) -> dict[str, Any]:
     """Return `result` with the path and the MD5 of the local file."""
     return {**result, "dest": str(target), "md5sum": await call.render(incoming.stored_digest, "md5")}
 

@@ -11,6 +11,7 @@ from pyplay.templating.own_variables import read_option
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "extends": "setup",
@@ -27,7 +28,7 @@ OPTIONS = {
 _GATHERED_FACT = "_ansible_facts_gathered"
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the modules listed in `ansible_facts_modules`, or else in the `facts_modules` setting.
 
     The name `smart` stands for the setup module.

@@ -21,6 +21,7 @@ from pyplay.templating.lookups.search import find_file
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 _DEFINITION_OPTIONS = ("resource_definition", "definition", "inline", "src")
 _TEMPLATE_OPTIONS = frozenset({
@@ -31,7 +32,7 @@ _URL_PREFIXES = ("http://", "https://", "ftp://")
 _FILE_OPTIONS = ("src", "kubeconfig", "kubeconfig_path")
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the module with its templates rendered and its local files found. Raises ActionFailed."""
     name, args = module_name(call.task), dict(call.args)
     template = args.pop("template", None)

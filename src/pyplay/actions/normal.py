@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.prefixes import LEGACY_PREFIX
@@ -10,6 +10,7 @@ from pyplay.source.prefixes import LEGACY_PREFIX
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import Result
 
 
 def module_name(task: Task) -> str:
@@ -22,7 +23,7 @@ def module_name(task: Task) -> str:
     return short if task.action in (short, LEGACY_PREFIX + short) else task.resolved_action
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the task's module on the host. If the module comes with an action plugin, run that instead."""
     if not traits_of(call.task.resolved_action).name and (plugin := call.remote.action_plugin()):
         return await plugin(call)

@@ -15,6 +15,8 @@ from pyplay.source.booleans import read_boolean
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.source.shapes import ModuleOptions
+
 
 _PYTHON_TYPES: Mapping[object, type] = MappingProxyType({"raw": object, "str": str, "bool": bool, "int": int})
 """For each option type, the Python type of the values that need no conversion."""
@@ -42,7 +44,7 @@ class Options:
         self._defaults = _constant_defaults(table, self._options)
         self._fast_types = {} if self._defaults is None else _fast_path_types(table, self._options)
 
-    def check(self, args: Mapping[str, Any]) -> dict[str, Any]:
+    def check(self, args: ModuleOptions) -> dict[str, Any]:
         """Return `args` with canonical names, converted values and defaults.
 
         Raises ActionRefused with a message that lists all errors.
@@ -62,7 +64,7 @@ class Options:
                 checked[key] = deepcopy(value) if value.__class__ in (list, dict) else value
         return checked | others
 
-    def _check_fast(self, known_args: Mapping[str, Any]) -> dict[str, Any] | None:
+    def _check_fast(self, known_args: ModuleOptions) -> dict[str, Any] | None:
         """Fast path for the common call with one argument that already has the right type.
 
         Returns None if full validation is needed.
@@ -75,7 +77,7 @@ class Options:
                 return None
         return {self._canonical_names[key]: value for key, value in known_args.items()}
 
-    def _check_fully(self, known_args: Mapping[str, Any]) -> dict[str, Any]:
+    def _check_fully(self, known_args: ModuleOptions) -> dict[str, Any]:
         """Validate against all rules of the table and return the arguments that are set. Raises ActionRefused."""
         checked = validate_args(self._table, known_args, None if self._defaults is None else _is_never_unknown)
         if checked.faults:
@@ -131,7 +133,7 @@ def _unsupported_message(name: str, unknown: list[str], canonical_names: Collect
     )
 
 
-def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> bool:
+def boolean(args: ModuleOptions, option: str, *, default: bool = False) -> bool:
     """Return a boolean option. Raises ActionRefused for an invalid value."""
     value = args.get(option)
     if value is None:
@@ -142,7 +144,7 @@ def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> b
     return parsed
 
 
-def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
+def integer(args: ModuleOptions, option: str, default: int = 0) -> int:
     """Return an integer option. Raises ActionRefused for an invalid value."""
     value = args.get(option)
     if value is None:
@@ -153,7 +155,7 @@ def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
         raise ActionRefused(f"argument '{option}' is not an integer: {value!r}") from None
 
 
-def strings(args: Mapping[str, Any], option: str) -> list[str]:
+def strings(args: ModuleOptions, option: str) -> list[str]:
     """Return a list option as strings. If the value is a single string, it is split on commas."""
     value = args.get(option)
     if value is None:
@@ -165,7 +167,7 @@ def strings(args: Mapping[str, Any], option: str) -> list[str]:
     raise ActionRefused(f"argument '{option}' is not a list: {value!r}")
 
 
-def text(args: Mapping[str, Any], option: str) -> str | None:
+def text(args: ModuleOptions, option: str) -> str | None:
     """Return an option as text, or None if it is not given."""
     value = args.get(option)
     return None if value is None else str(value)

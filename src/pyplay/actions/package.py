@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.detect import host_fact
@@ -12,6 +12,7 @@ from pyplay.templating.own_variables import read_option
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -44,7 +45,7 @@ MANAGERS = frozenset((
 _MODULE_FOR_MANAGER = {"yum": "dnf", "dnf4": "dnf"}
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the package manager's module with the task's options."""
     manager = text(_OPTIONS.check(call.args), "use") or "auto"
     if manager == "auto":

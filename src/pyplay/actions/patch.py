@@ -11,11 +11,12 @@ from pyplay.actions.options import boolean
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 _BLOB_NAME = "patch"
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the patch module with the content of `src`, decrypted if it is a vault file."""
     name = module_name(call.task)
     src = call.args.get("src", call.args.get("patchfile"))

@@ -15,6 +15,7 @@ from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -67,7 +68,7 @@ _ATTEMPT_SECONDS = 30.0
 _RETRY_DELAY = 2.0
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Reboot the host. Raises ActionFailed if it does not come back in time."""
     args = _OPTIONS.check(call.args)
     if await call.remote.is_local():

@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import os
 import shlex
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import read_bytes, search
@@ -17,6 +17,7 @@ from pyplay.source.decoding import shebang_problem
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -49,7 +50,7 @@ _COMMAND_TEMPLATE = (
 )
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the script, and return its exit status and output."""
     args = _OPTIONS.check(call.args)
     line = text(args, "_raw_params") or text(args, "cmd")

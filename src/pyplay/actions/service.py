@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.detect import host_fact
 from pyplay.actions.options import text
@@ -11,6 +11,7 @@ from pyplay.source.text import Trusted
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "extends": "service",  # the module has the options; which of them are needed depends on the service manager
@@ -29,7 +30,7 @@ _MODULE_FOR_MANAGER = {"systemd": "systemd_service", "systemd_service": "systemd
 _UNUSED_BY_SYSTEMD = ("pattern", "runlevel", "sleep", "arguments", "args")
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the service manager's module with the task's options.
 
     The generic service module is used for a service manager that has no module of its own.

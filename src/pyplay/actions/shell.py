@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the command module with `_uses_shell`."""
     if "expand_argument_vars" in call.args:
         hint = "a shell always expands $VARIABLES: use the command module if you need expand_argument_vars"

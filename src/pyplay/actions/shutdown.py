@@ -11,6 +11,7 @@ from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -36,7 +37,7 @@ done; command -v systemctl || command -v poweroff"""
 _MINUTE = 60
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Shut the host down, using systemd if it has no shutdown program. Raises ActionFailed."""
     args = _OPTIONS.check(call.args)
     if await call.remote.is_local():

@@ -10,6 +10,8 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.source.shapes import ModuleOptions
+
 _host_side = cast("Any", host_code)  # code for hosts has no full types
 
 
@@ -51,7 +53,7 @@ def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
 
 
 def validate_args(
-    table: Mapping[str, Any], args: Mapping[str, Any], dynamic: Callable[[Any], bool] | None = None
+    table: Mapping[str, Any], args: ModuleOptions, dynamic: Callable[[Any], bool] | None = None
 ) -> ValidationResult:
     """Check `args` against an OPTIONS table.
 

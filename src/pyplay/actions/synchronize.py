@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.source.shapes import ModuleOptions, Result
 
 _SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
@@ -43,7 +44,7 @@ _DAEMON = "rsync://"
 _ENVIRONMENT_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Copy between the controller (or delegate) and the host.
 
     If the host is the controller itself, or is its own delegate, both paths are on the same machine.
@@ -90,7 +91,7 @@ async def _run_through_engine(
 
 
 async def _run_on_controller(
-    call: ActionCall, args: Mapping[str, Any], environment: Mapping[str, str] | None = None
+    call: ActionCall, args: ModuleOptions, environment: Mapping[str, str] | None = None
 ) -> dict[str, Any]:
     """Run the synchronize module as a subprocess on the controller, and return its result.
 
@@ -203,7 +204,7 @@ def _remote_args_with_become(
     return _remote_args(args, login)
 
 
-def _remote_args(args: Mapping[str, Any], login: Mapping[str, Any]) -> dict[str, Any]:
+def _remote_args(args: ModuleOptions, login: Mapping[str, Any]) -> dict[str, Any]:
     """Return the arguments with the host's side written as `user@host:path`, and the port and key filled in."""
     module_args = dict(args)
     side = "src" if module_args.get("mode") == _PULL else "dest"

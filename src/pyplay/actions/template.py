@@ -16,6 +16,7 @@ from pyplay.templating.text_files import HEADER
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -76,7 +77,7 @@ _RENDERING_OPTIONS = (*_DELIMITERS, "trim_blocks", "lstrip_blocks", "newline_seq
 _NEWLINES = {"\\n": "\n", "\\r": "\r", "\\r\\n": "\r\n", "\n": "\n", "\r": "\r", "\r\n": "\r\n"}
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Render `src` for this host and send the result if it differs."""
     args = call.args
     if not args.get("src") or not args.get("dest"):

@@ -10,9 +10,10 @@ from pyplay.actions.options import boolean
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the unarchive module, and offer it the archive if `src` is a file on the controller."""
     name, args = module_name(call.task), call.args
     remote = boolean(args, "remote_src") or not boolean(args, "copy", default=True)

@@ -13,9 +13,10 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run the module to send the request; `src` and the files of a form are read on the controller."""
     if call.check_mode:  # before checking the options, as in Ansible
         return {"skipped": True, "changed": False, "msg": "uri does not support check mode"}

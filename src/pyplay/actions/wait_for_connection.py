@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
@@ -12,6 +12,7 @@ from pyplay.actions.reconnect import HostNotReadyError, wait_until
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -31,7 +32,7 @@ _OPTIONS = Options("wait_for_connection", OPTIONS)
 _RUNNER_START_SECONDS = 30.0
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Run ping over a new connection until it answers."""
     args = _OPTIONS.check(call.args)
     if call.check_mode:

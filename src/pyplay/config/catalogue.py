@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.config.settings import Settings
+    from pyplay.source.shapes import Variables
 
 DEFAULT = "default"
 BASE_SETTINGS: tuple[Setting, ...] = tuple(
@@ -94,7 +95,7 @@ class Catalogue:
                 by_plugin.setdefault(option.plugin, []).append(self._option(option))
         return by_plugin
 
-    def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> SettingValue | None:
+    def plugin_option(self, type_: str, plugin: str, name: str, variables: Variables) -> SettingValue | None:
         """Return the option `name` of a plugin, or None if it has no such option.
 
         `variables` are a host's variables, which may override the configured value.
@@ -175,14 +176,12 @@ def plain_value(value: Any) -> Any:
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any
 
 
-def from_variables(entry: SettingValue, variables: Mapping[str, Any]) -> SettingValue:
+def from_variables(entry: SettingValue, variables: Variables) -> SettingValue:
     """Return `entry` with the value of the host variable that overrides it, or unchanged if none is set."""
     return _from_variables(entry.name, entry.row, entry.row.variables, variables) or entry
 
 
-def _from_variables(
-    name: str, row: Setting, names: tuple[str, ...], variables: Mapping[str, Any]
-) -> SettingValue | None:
+def _from_variables(name: str, row: Setting, names: tuple[str, ...], variables: Variables) -> SettingValue | None:
     for variable in reversed(names):
         if variable in variables:
             return SettingValue(name, row, variables[variable], f"var: {variable}")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from pyplay.source.shapes import Variables
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -27,7 +27,7 @@ class RunOptions:
     limit: str | None = None
     tags: tuple[str, ...] = ("all",)
     skip_tags: tuple[str, ...] = ()
-    extra_vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    extra_vars: Variables = field(default_factory=dict[str, Any])
     inventory_sources: tuple[str, ...] = ()
     connection: str | None = None
     user: str | None = None

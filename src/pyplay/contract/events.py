@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.contract.executor import StopState
     from pyplay.contract.messages import Activity, ItemResult, JobReport, TaskResult
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.source.shapes import ModuleOptions
 
     Prepare = Callable[[Any], Any]
 
@@ -114,7 +115,7 @@ class TaskStart(Event):
     handler: bool = False
     path: str = ""
     check_mode: bool = False
-    args: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    args: ModuleOptions = field(default_factory=dict[str, Any])
     private: bool = False
 
 

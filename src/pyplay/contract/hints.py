@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.source.shapes import Result, ResultView
 
 HINT = "_ansible_hint"
 """The key of a result that holds its hint."""
@@ -33,7 +34,7 @@ def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
     return {HINT: helps[0]} if helps else {}
 
 
-def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]) -> None:
+def add_become_hint(result: Result, login_user: Callable[[], str | None]) -> None:
     """If a task failed with a permission error, add a hint to `result` (in place) that suggests `become`.
 
     Call this only for tasks that ran without become. `login_user` returns the user that the module ran as.
@@ -48,5 +49,5 @@ def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]
     result[HINT] = f"the task ran {who}without become: if it needs root, add `become: true` (or use -b for all tasks)"
 
 
-def _is_denied(result: Mapping[str, Any]) -> bool:
+def _is_denied(result: ResultView) -> bool:
     return any(isinstance(text := result.get(key), str) and _PERMISSION_ERROR.search(text) for key in _MESSAGE_KEYS)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Literal
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from pyplay.source.shapes import ResultView
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ class ItemResult:
 
     host: str
     task_id: int
-    result: Mapping[str, Any]
+    result: ResultView
     label: Any = None
     retry: bool = False
     delegate: str | None = None
@@ -80,7 +80,7 @@ class JobReport:
     job: str
     started: bool = True
     finished: bool = False
-    result: Mapping[str, Any] | None = None  # the job's status; None under no_log
+    result: ResultView | None = None  # the job's status; None under no_log
 
 
 ActivityKind = Literal["items", "sent", "received", "silent"]
@@ -151,7 +151,7 @@ class TaskResult:
 
     host: str
     task_id: int
-    result: Mapping[str, Any]
+    result: ResultView
     failed: bool = False
     changed: bool = False
     skipped: bool = False

@@ -8,7 +8,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
+
+    from pyplay.source.shapes import Result, ResultView
 
 NO_TRACEBACK = "(traceback unavailable)"
 
@@ -35,7 +37,7 @@ def unreachable(msg: str) -> dict[str, Any]:
     return {"unreachable": True, "failed": False, "changed": False, "msg": msg, "exception": NO_TRACEBACK}
 
 
-def add_standard_keys(result: dict[str, Any]) -> dict[str, Any]:
+def add_standard_keys(result: Result) -> dict[str, Any]:
     """Add the standard keys to `result` in place: failed, changed, and the lines of stdout and stderr."""
     if "failed" not in result:
         result["failed"] = result.get("rc") not in (None, 0, "0")
@@ -52,7 +54,7 @@ def add_standard_keys(result: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
-def set_failed(result: dict[str, Any], *, failed: bool) -> None:
+def set_failed(result: Result, *, failed: bool) -> None:
     """Override the module's status with the outcome of failed_when, in place."""
     if "exception" in result:
         result["failed_when_suppressed_exception"] = result.pop("exception")
@@ -62,7 +64,7 @@ def set_failed(result: dict[str, Any], *, failed: bool) -> None:
     result["failed"] = failed
 
 
-def fail_condition(result: dict[str, Any], keyword: str, problem: str) -> None:
+def fail_condition(result: Result, keyword: str, problem: str) -> None:
     """Fail `result` in place because the condition of `keyword` could not be evaluated.
 
     A result that had already failed keeps its message, and its exception moves to another key.
@@ -74,7 +76,7 @@ def fail_condition(result: dict[str, Any], keyword: str, problem: str) -> None:
     result.update({"failed": True, f"{keyword}_result": problem, "exception": NO_TRACEBACK})
 
 
-def without_internal_keys(result: Mapping[str, Any]) -> dict[str, Any]:
+def without_internal_keys(result: ResultView) -> dict[str, Any]:
     """Return the part of a result that `register` stores, which excludes the internal `_ansible_*` keys."""
     return {key: value for key, value in result.items() if not key.startswith("_ansible_")}
 
@@ -94,7 +96,7 @@ def empty_loop() -> dict[str, Any]:
 
 def combine_items(results: Sequence[dict[str, Any]]) -> dict[str, Any]:
     """Combine the item results, in order, into the result of the whole loop."""
-    loop_result: dict[str, Any] = {
+    loop_result: Result = {
         "results": [without_internal_keys(result) for result in results],
         "changed": any(result.get("changed") for result in results),
         "failed": any(result.get("failed") for result in results),

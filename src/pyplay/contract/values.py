@@ -17,6 +17,7 @@ from pyplay.templating.own_variables import read_option
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic, Origin
+    from pyplay.source.shapes import Result
     from pyplay.templating.templar import Templar
 
 
@@ -86,7 +87,7 @@ def variable(templar: Templar, name: str) -> Any:
     return read_option(templar, name)
 
 
-def add_notices(result: dict[str, Any], notices: list[Diagnostic]) -> None:
+def add_notices(result: Result, notices: list[Diagnostic]) -> None:
     """Add `notices`, the diagnostics from rendering templates, to the result's warnings and deprecations, in place.
 
     Each deprecation has the keys `msg`, `code`, `origin` and `help`, which names the replacement. As in ansible-core,

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.engine.record import Recorder
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Block, Play, Role, Task
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.templating.templar import Templar
 
 
@@ -51,7 +52,7 @@ class Loader(Protocol):
         """All tasks that were read, by id."""
         ...
 
-    def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
+    def make_task(self, play: Play, action: str, args: ModuleOptions, **fields: Any) -> Task:
         """Create a task that is not written in the playbook, such as fact gathering.
 
         The task gets a new id and inherits the keywords of `play`. `fields` sets further attributes of the task.

@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.playbook.keywords import INHERITED
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
     from pyplay.config.settings import Settings
     from pyplay.engine.context import Loader
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Variables
 
 NAME = "Gathering Facts"
 _OPTIONS = ("gather_subset", "gather_timeout", "fact_path")
@@ -53,6 +54,6 @@ def wants_facts(play: Play, gathering: str, flag: Callable[[Any], bool]) -> bool
     return flag(play.gather_facts)
 
 
-def has_gathered_facts(facts: Mapping[str, Any]) -> bool:
+def has_gathered_facts(facts: Variables) -> bool:
     """Whether `facts` show that a host's facts were already gathered. `gathering = smart` skips such hosts."""
     return "module_setup" in facts or "ansible_module_setup" in facts or "distribution" in facts

@@ -8,9 +8,8 @@ from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.contract.messages import ItemResult, TaskResult
+    from pyplay.source.shapes import ResultView
 
 _STATUS_KEYS = ("changed", "failed", "skipped", "unreachable", "attempts", "retries")
 _NOTICE_KEYS = ("warnings", "deprecations")
@@ -30,7 +29,7 @@ def redact_item_result(original: ItemResult) -> ItemResult:
     return replace(original, result=_status_only(original.result), label=None)
 
 
-def _status_only(result: Mapping[str, Any]) -> dict[str, Any]:
+def _status_only(result: ResultView) -> dict[str, Any]:
     redacted: dict[str, Any] = {
         key: value if isinstance(value, int) else bool(value) for key, value in result.items() if key in _STATUS_KEYS
     }

@@ -14,6 +14,8 @@ from pyplay.variables.log import Delta
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
+    from pyplay.source.shapes import Variables
+
 
 class DeltaStore(Protocol):
     """The controller's variable store."""
@@ -22,7 +24,7 @@ class DeltaStore(Protocol):
         """Apply one change."""
         ...
 
-    def facts(self, host: str) -> Mapping[str, Any]:
+    def facts(self, host: str) -> Variables:
         """Return the facts of `host`."""
         ...
 
@@ -43,7 +45,7 @@ class DeltaLog(Protocol):
 class FactKeeper(Protocol):
     """The fact cache, which stores facts for later runs."""
 
-    def save(self, host: str, facts: Mapping[str, Any], /) -> None:
+    def save(self, host: str, facts: Variables, /) -> None:
         """Keep all facts of `host`."""
         ...
 
@@ -82,6 +84,6 @@ class Recorder:
         for host in hosts:
             self.write(host, layer, values)
 
-    def facts(self, host: str) -> Mapping[str, Any]:
+    def facts(self, host: str) -> Variables:
         """Return the facts of `host`."""
         return self._store.facts(host)

@@ -17,10 +17,11 @@ from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Sequence
 
     from pyplay.engine.context import TemplarSource
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Variables
     from pyplay.templating.templar import Templar
 
 _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
@@ -126,7 +127,7 @@ class Renderer:
             value = raw  # the tag needs a host's variables, so keep it unrendered
         return [tag for name in flattened(value) for part in str(name).split(",") if (tag := part.strip())]
 
-    def label(self, task: Task, host: str, item_vars: Mapping[str, Any]) -> Any:
+    def label(self, task: Task, host: str, item_vars: Variables) -> Any:
         """Return the loop item's rendered label. If there is no label, return the item. Outside a loop, return None."""
         item = item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
         raw = task.loop_control.label if task.loop_control is not None else None

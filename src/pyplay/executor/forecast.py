@@ -13,12 +13,11 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.executor.inputs import WorkerInputs
     from pyplay.inventory.members import Host
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Variables
 
 
 LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "::1"})
@@ -77,7 +76,7 @@ def _is_in_any_group(inventory: Inventory, host: Host, names: set[str]) -> bool:
     return bool(names) and any(group.name in names for group in inventory.groups_of(host))
 
 
-def _selects_non_ssh(variables: Mapping[str, Any]) -> bool:
+def _selects_non_ssh(variables: Variables) -> bool:
     return _is_non_ssh(variables.get("ansible_connection"))
 
 

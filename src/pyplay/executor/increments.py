@@ -15,7 +15,9 @@ from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
+
+    from pyplay.source.shapes import ResultView
 
 _MIN_MEMBERS = 32  # smaller values are sent whole
 _FACTS = "ansible_facts"
@@ -52,7 +54,7 @@ def with_increments(messages: list[Any]) -> list[Any]:
         if type(message) is ItemResult and _FACTS in message.result:
             return replace(message, result=packed(message.host, message.result))
         if type(message) is TaskResult and message.looped and is_list(items := message.result.get("results")):
-            result: Mapping[str, Any] = {**message.result, "results": [packed(message.host, item) for item in items]}
+            result: ResultView = {**message.result, "results": [packed(message.host, item) for item in items]}
             return replace(message, result=result)
         return message
 

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Role, Task
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
+    from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.task_run import RunMode
 
@@ -35,7 +36,7 @@ class WorkerInputs:
     options: RunOptions
     settings: Settings
     directories: Sequence[str]
-    extra_vars: Mapping[str, Any]
+    extra_vars: Variables
     vault: VaultSecrets | None
     secrets: tuple[str, ...]
     inventory: Inventory

@@ -14,6 +14,8 @@ from pyplay.graph.model import NodeKind, Reason
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.source.shapes import JsonObject
+
 _MAX_TITLE_HOSTS = 4
 _LABEL_WIDTH = 34
 _FILLS = {"create": "#d5f0d5", "update": "#fdf0c4", "remove": "#f8d3d0", "failure": "#f8d3d0", "action": "#e6dcf5"}
@@ -29,7 +31,7 @@ _COLOURS = {
 }
 
 
-def dot_lines(document: Mapping[str, Any]) -> Iterator[str]:
+def dot_lines(document: JsonObject) -> Iterator[str]:
     """Yield the lines of one Graphviz graph, with a cluster for each graph of `document`."""
     yield "digraph pyplay {"
     yield '  graph [fontname=Helvetica, fontsize=12, ranksep=0.25, color="#d0d7de", style=rounded];'
@@ -54,7 +56,7 @@ def dot_lines(document: Mapping[str, Any]) -> Iterator[str]:
     yield "}"
 
 
-def mermaid_lines(document: Mapping[str, Any]) -> Iterator[str]:
+def mermaid_lines(document: JsonObject) -> Iterator[str]:
     """Yield the lines of one Mermaid flowchart."""
     yield "flowchart TD"
     for number, graph in enumerate(document["graphs"]):
@@ -69,7 +71,7 @@ def mermaid_lines(document: Mapping[str, Any]) -> Iterator[str]:
         yield "  end"
 
 
-def audit_lines(document: Mapping[str, Any]) -> Iterator[str]:
+def audit_lines(document: JsonObject) -> Iterator[str]:
     """Yield the findings of an audit."""
     graphs = [graph for graph in document["graphs"] if graph["findings"]]
     for graph in graphs:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from time import time
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.contract.events import Reporter
 from pyplay.history.journal import JournalFile
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from pyplay.contract.events import HostEnd, ItemEnd, PlayStart, RunEnd, RunStart, TaskStart
     from pyplay.contract.messages import ItemResult, TaskResult
     from pyplay.history.outputs import Outputs
+    from pyplay.source.shapes import ResultView
 
 _MAX_NAME = 1000
 _MAX_OUTPUT = 64 * 1024
@@ -256,7 +257,7 @@ def _status(result: TaskResult) -> str:
     return "skipped" if result.skipped else "changed" if result.changed else "ok"
 
 
-def _failure_text(result: Mapping[str, Any], action: str) -> str:
+def _failure_text(result: ResultView, action: str) -> str:
     """Return the parts of a failed result that explain it. Every reporter that shows failures prints these."""
     shown = clean(result, action=action)
     texts = {key: str(shown.get(key, "")).rstrip() for key in _EXPLAINING_KEYS}

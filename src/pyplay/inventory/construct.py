@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.inventory.context import Render
     from pyplay.inventory.fragment import Fragment
+    from pyplay.source.shapes import Variables
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +45,7 @@ class Constructor:
         """Whether a failing expression is an error."""
         return flag(self.config, "strict", default=False)
 
-    def apply(self, host: str, variables: Mapping[str, Any]) -> None:
+    def apply(self, host: str, variables: Variables) -> None:
         """Compute the variables and groups of `host`, given its existing `variables`. Raises AuthorError."""
         scope = dict(variables)
         composed = self.compose(host, scope)
@@ -55,7 +56,7 @@ class Constructor:
         for entry in self.entries():
             self.keyed_group(host, entry, scope)
 
-    def compose(self, host: str, variables: Mapping[str, Any]) -> SourceMap:
+    def compose(self, host: str, variables: Variables) -> SourceMap:
         """Return the variables that `compose` defines for `host`. Each expression can use the earlier ones."""
         composed = SourceMap()
         for name, expression in self.mapping("compose").items():
@@ -65,7 +66,7 @@ class Constructor:
                 self.raise_if_strict(f"variable '{name}' of host '{host}'", error)
         return composed
 
-    def conditional_groups(self, host: str, variables: Mapping[str, Any]) -> None:
+    def conditional_groups(self, host: str, variables: Variables) -> None:
         """Add `host` to the groups whose condition holds for it."""
         for name, condition in self.mapping("groups").items():
             try:
@@ -76,14 +77,14 @@ class Constructor:
             if is_true:
                 self.result.add_host(host, self.result.group(safe_group_name(str(name))))
 
-    def condition(self, expression: Any, variables: Mapping[str, Any]) -> bool:
+    def condition(self, expression: Any, variables: Variables) -> bool:
         """Evaluate a condition. Raises AuthorError if that fails, or if the result is not a boolean."""
         is_true = self.evaluate(expression, variables)
         if not isinstance(is_true, bool):
             raise self.error(f"the condition '{expression}' does not return a boolean", origin_of(expression))
         return is_true
 
-    def keyed_group(self, host: str, entry: Mapping[str, Any], variables: Mapping[str, Any]) -> None:
+    def keyed_group(self, host: str, entry: Mapping[str, Any], variables: Variables) -> None:
         """Add `host` to the groups that are named after the value of the entry's `key` expression."""
         try:
             value = self.evaluate(entry["key"], variables)
@@ -165,7 +166,7 @@ class Constructor:
             raise self.error(f"'{option}' must be a mapping of names to expressions", origin_of(raw))
         return value
 
-    def evaluate(self, expression: Any, variables: Mapping[str, Any]) -> Any:
+    def evaluate(self, expression: Any, variables: Variables) -> Any:
         """Evaluate a Jinja expression that is written without `{{ }}`.
 
         Raises AuthorError if that fails, or if `expression` is not a string.
@@ -174,7 +175,7 @@ class Constructor:
             raise self.error(f"an expression must be a string, not {expression!r}: quote it", origin_of(expression))
         return self.render(Trusted(f"{{{{ {expression} }}}}", origin_of(expression)), variables)
 
-    def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
+    def template(self, value: Any, variables: Variables) -> Any:
         """Render `value` if it is a template, and otherwise return it unchanged."""
         return self.render(value, variables) if isinstance(value, str) and "{" in value else value
 

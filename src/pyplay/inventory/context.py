@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.inventory.fragment import Fragment
     from pyplay.inventory.model import Inventory
+    from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
 
 Render = Callable[[Any, Mapping[str, Any]], Any]
@@ -38,7 +39,7 @@ class ParseContext:
     on_warning: Callable[[Diagnostic], None]
     vault: VaultSecrets | None = None
     render: Render | None = None
-    extra_vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    extra_vars: Variables = field(default_factory=dict[str, Any])
     find_plugin: Callable[[str], SourceParser | None] = field(default=lambda _name: None)
     fresh: bool = False
     cached_facts: Callable[[str], Mapping[str, Any]] = field(default=lambda _host: {})

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from pyplay.inventory.layers import Layer, VarsSource
     from pyplay.inventory.members import Group, Host
     from pyplay.inventory.model import Inventory
+    from pyplay.source.shapes import Result, Variables
 
 
 class InventoryView:
@@ -47,7 +48,7 @@ class InventoryView:
         hosts: Iterable[str] | None = None,
         playbook_vars: Sequence[VarsSource] = (),
         inventory_vars: Sequence[VarsSource] | None = None,
-        extra_vars: Mapping[str, Any] | None = None,
+        extra_vars: Variables | None = None,
         with_facts: Callable[[str, list[Layer]], list[Layer]] = lambda _, layers: layers,
     ) -> None:
         self.inventory, self.export, self.with_facts = inventory, export, with_facts
@@ -88,7 +89,7 @@ class InventoryView:
 
         Host and group names are wrapped in `Trusted`, so that `json_text` does not mark them as `__ansible_unsafe`.
         """
-        result: dict[str, Any] = {}
+        result: Result = {}
         for name in self._group_names():
             group = self.inventory.groups[name]
             entry: dict[str, Any] = {}
@@ -144,7 +145,7 @@ class InventoryView:
     def toml_data(self) -> dict[str, Any]:
         """Return the data that `--list --toml` prints: one table per group, children as lists of names."""
         seen: set[str] = set()
-        result: dict[str, Any] = {}
+        result: Result = {}
         has_ungrouped = bool(self.inventory.groups["ungrouped"].hosts)
 
         def add(group: Group) -> None:

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.inventory.context import ParseContext, Render
+    from pyplay.source.shapes import Variables
 
 _OPTIONS = ("plugin", "hosts", "layers", "use_extra_vars")
 
@@ -65,7 +66,7 @@ class _Generator:
         self.path, self.render = path, render
         self.result = Fragment()
 
-    def host(self, template: Mapping[str, Any], variables: Mapping[str, Any]) -> None:
+    def host(self, template: Mapping[str, Any], variables: Variables) -> None:
         """Add the host for one combination of layers, with its groups."""
         name = str(self.render(template["name"], variables))
         self.result.add_host(name, None)
@@ -73,7 +74,7 @@ class _Generator:
             group = self.group(parent, variables, name)
             self.result.add_host(name, group[1])
 
-    def group(self, template: Any, variables: Mapping[str, Any], child: str) -> tuple[str, GroupPart]:
+    def group(self, template: Any, variables: Variables, child: str) -> tuple[str, GroupPart]:
         """Add the group that `template` describes, with its own parents and variables.
 
         `template` is an entry in the `parents` list of the host or group `child`.

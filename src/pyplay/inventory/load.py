@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
     from pyplay.config.settings import Settings
     from pyplay.inventory.context import Render, SourceParser
+    from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
 
 _VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")
@@ -43,7 +44,7 @@ def load_inventory(
     on_warning: Callable[[Diagnostic], None],
     vault: VaultSecrets | None = None,
     render: Render | None = None,
-    extra_vars: Mapping[str, Any] | None = None,
+    extra_vars: Variables | None = None,
     find_plugin: Callable[[str], SourceParser | None] | None = None,
     fresh: bool = False,
     cached_facts: Callable[[str], Mapping[str, Any]] = lambda _host: {},

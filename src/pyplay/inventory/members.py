@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.diagnostics.model import Origin
+    from pyplay.source.shapes import Variables
 
 NO_VARS: Mapping[str, Any] = MappingProxyType({})
 """The mapping shared by all hosts without variables; see `Host.own_vars`."""
@@ -33,7 +34,7 @@ class Host:
     """
 
     name: str
-    vars: Mapping[str, Any] = field(default_factory=lambda: NO_VARS)
+    vars: Variables = field(default_factory=lambda: NO_VARS)
     groups: tuple[str, ...] = ()
     source: str | None = None
     implicit: bool = False

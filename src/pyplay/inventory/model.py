@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from pyplay.inventory.varfiles import VarsFiles
+    from pyplay.source.shapes import Variables
 
 LOCALHOST_NAMES = ("localhost", "127.0.0.1", "::1")
 """Names that stand for the controller when the inventory has no such host."""
@@ -208,7 +209,7 @@ class Inventory:
         self,
         name: str,
         groups: Iterable[str] = (),
-        variables: Mapping[str, Any] | None = None,
+        variables: Variables | None = None,
         *,
         port: int | None = None,
         source: str | None = None,
@@ -228,7 +229,7 @@ class Inventory:
         return host
 
     def ensure_host(
-        self, name: str, variables: Mapping[str, Any] | None, *, port: int | None = None, source: str | None = None
+        self, name: str, variables: Variables | None, *, port: int | None = None, source: str | None = None
     ) -> Host:
         """Return the host `name` with `variables` merged in, creating the host if necessary.
 
@@ -294,7 +295,7 @@ class Inventory:
         name: str,
         *,
         parents: Iterable[str] = (),
-        variables: Mapping[str, Any] | None = None,
+        variables: Variables | None = None,
         origin: Origin | None = None,
     ) -> Group:
         """Add the group `name`. If it already exists, add `parents` and `variables` to it.
@@ -366,7 +367,7 @@ class Inventory:
         )
         self._adopted.clear()
 
-    def set_group_vars(self, name: str, variables: Mapping[str, Any], *, origin: Origin | None = None) -> None:
+    def set_group_vars(self, name: str, variables: Variables, *, origin: Origin | None = None) -> None:
         """Merge `variables` into the group `name`.
 
         `ansible_group_priority` sets the group's priority, and is not stored as a variable. Raises InventoryError if it
@@ -431,7 +432,7 @@ class Inventory:
         return depths
 
 
-def _first_vars(variables: Mapping[str, Any] | None, port: int | None) -> Mapping[str, Any]:
+def _first_vars(variables: Variables | None, port: int | None) -> Variables:
     """Return the variables for a new host. A SourceMap is not copied, since parsers create one for each host."""
     if port is None and isinstance(variables, SourceMap):
         return variables

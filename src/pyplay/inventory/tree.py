@@ -19,6 +19,8 @@ from pyplay.source.text import SourceMap, origin_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.source.shapes import Variables
+
 _KEYS = ("hosts", "vars", "children")
 
 
@@ -113,7 +115,7 @@ class _TreeReader:
         except HostRangeError as error:
             raise InventoryError([Diagnostic(error.code, str(error), origin, length=len(text))]) from error
 
-    def host_vars(self, host: str, values: object, origin: Origin) -> Mapping[str, Any]:
+    def host_vars(self, host: str, values: object, origin: Origin) -> Variables:
         """Return the variables of a host."""
         mapping = as_mapping(values)
         if values is None or mapping is not None:

@@ -23,6 +23,8 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.source.shapes import JsonObject, ModuleOptions
+
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the canonical JSON text of a value."""
 
@@ -93,12 +95,12 @@ class RowCodec:
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self._key,)  # a hasher cannot be pickled
 
-    def arguments(self, arguments: Mapping[str, Any], secret: Collection[str]) -> tuple[str, bytes]:
+    def arguments(self, arguments: ModuleOptions, secret: Collection[str]) -> tuple[str, bytes]:
         """Return the digest and the blob for a call's arguments. The arguments named in `secret` are encrypted."""
         blob = dumps([self._encrypt_members(arguments, secret), sorted(secret)]).encode()
         return self.arguments_digest(arguments, secret), blob
 
-    def arguments_digest(self, arguments: Mapping[str, Any], secret: Collection[str]) -> str:
+    def arguments_digest(self, arguments: ModuleOptions, secret: Collection[str]) -> str:
         """Return the same digest as the method `arguments`, without building the blob."""
         return self.digest([arguments, sorted(secret)], secret=bool(secret))
 
@@ -173,7 +175,7 @@ class RowCodec:
             fields["along"] = tuple(ResourceId(*item) for item in fields["along"])
         return Claim(**fields)
 
-    def read_entry(self, key: Key, body: Mapping[str, Any], version: int = 0) -> Entry:
+    def read_entry(self, key: Key, body: JsonObject, version: int = 0) -> Entry:
         """Return the entry that is stored under `key`."""
         secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
         if "identity" in body:
@@ -209,7 +211,7 @@ class RowCodec:
             "kept": record.kept,
         }
 
-    def read_change(self, body: Mapping[str, Any]) -> ChangeRecord:
+    def read_change(self, body: JsonObject) -> ChangeRecord:
         """Return the change record that `body` encodes."""
         key = Key(*body["key"])
         entry = self.read_entry(key, body["entry"])

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.ledger.resources.model import Resource
+    from pyplay.source.shapes import ModuleOptions
 
 EXISTS = "(exists)"
 """The pseudo-attribute that drifts when a resource appears or disappears."""
@@ -38,7 +39,7 @@ _MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task
 
 
 def watched_attributes(
-    resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool, pinned: bool = False
+    resource: Resource, module: str, args: ModuleOptions, *, edits: bool, pinned: bool = False
 ) -> tuple[str, ...]:
     """Return the attributes of `resource` that a call of `module` manages. Only these can drift.
 
@@ -69,7 +70,7 @@ def watched_attributes(
     return tuple(sorted(names - unmanaged))
 
 
-def _appended_groups(user: Resource, args: Mapping[str, Any]) -> set[str]:
+def _appended_groups(user: Resource, args: ModuleOptions) -> set[str]:
     """Return the groups that a call with `append` asks for, or none if they are secret or not given by name."""
     groups = args.get("groups") or ()
     if not read_boolean(args.get("append")) or "groups" in user.secret:
@@ -94,7 +95,7 @@ def names_to_watch(attributes: Mapping[str, Any]) -> list[str]:
     return [*attributes, *(_MEMBERSHIP + group for group in groups_of(attributes))]
 
 
-def is_pinned(args: Mapping[str, Any]) -> bool:
+def is_pinned(args: ModuleOptions) -> bool:
     """Whether a call with `args` manages the version of its resources."""
     return args.get("state") == "latest" or "version" in args or any("=" in str(value) for value in args.values())
 

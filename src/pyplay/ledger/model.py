@@ -37,7 +37,7 @@ ENVIRONMENT = "_environment"
 """The pseudo-argument that records the task's `environment`, which may tell a module which server to use."""
 
 ON_DESTROY = "on_destroy"
-"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions. It is always encrypted."""
+"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions, always encrypted."""
 
 
 class Key(NamedTuple):

@@ -6,12 +6,14 @@ Drift detection then also repeats the call in check mode. That is the default fo
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.source.booleans import read_boolean
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+
+    from pyplay.source.shapes import ModuleOptions
 
 _FILE = "owner group mode unsafe_writes"
 _SERVICE = "name service unit state enabled masked force daemon_reload daemon-reload daemon_reexec daemon-reexec"
@@ -38,7 +40,7 @@ OBSERVED_OPTIONS: Mapping[str, frozenset[str]] = {
 """By module, the options whose whole effect shows in the attributes of the call's resources, or that have none."""
 
 
-def is_observed(module: str, args: Mapping[str, Any]) -> bool:
+def is_observed(module: str, args: ModuleOptions) -> bool:
     """Whether the attributes of its resources decide if the call of the built-in `module` changes something."""
     if module not in OBSERVED_OPTIONS or args.get("state") == "hard":
         return False

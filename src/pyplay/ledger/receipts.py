@@ -16,26 +16,27 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Entry
+    from pyplay.source.shapes import ModuleOptions
 
 _SCALARS = frozenset({bool, int, type(None)})
 _dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True, default=str, check_circular=False).encode
 
 
-def portable_arguments(args: Mapping[str, Any]) -> dict[str, Any]:
+def portable_arguments(args: ModuleOptions) -> dict[str, Any]:
     """Return `args` without the ones that differ between checkouts of a project, such as local paths."""
     dropped = _local_names(args)
     return {name: value for name, value in args.items() if name not in dropped}
 
 
-def _local_names(args: Mapping[str, Any]) -> set[str]:
+def _local_names(args: ModuleOptions) -> set[str]:
     return {"_source", "_diff_limit", "src"} if "_source" in args else {"_diff_limit"}
 
 
-def call_digest(codec: RowCodec, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> str:
+def call_digest(codec: RowCodec, caller: Sequence[str], module: str, args: ModuleOptions) -> str:
     """Return the digest of a call, or "" if its arguments have no canonical form.
 
     `caller` identifies the host, task and loop item that make the call (see `planning/model/reports.py`). A plain

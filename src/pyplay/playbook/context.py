@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.model import Play, Role
     from pyplay.playbook.trail import TrailLink
+    from pyplay.source.shapes import Variables
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,7 +50,7 @@ class Context:
     # The number of conditions at the start of the inherited `when` that come from `roles` or `dependencies` entries.
     role_conditions: int = 0
 
-    def inherit(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
+    def inherit(self, values: Mapping[str, Any], variables: Variables | None = None) -> Context:
         """Return the context for the children of a play, block or import.
 
         `values` holds the keywords of that parent, and `variables` holds its `vars`.
@@ -59,7 +60,7 @@ class Context:
             fields["block_vars"] = (*fields.get("block_vars", ()), variables)
         return replace(self, fields=fields)
 
-    def inherit_entry(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
+    def inherit_entry(self, values: Mapping[str, Any], variables: Variables | None = None) -> Context:
         """Return the context for a role listed in `roles` or `dependencies`, given the entry's keywords and `vars`.
 
         The `when` conditions of the role's tasks are evaluated in this order:

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.context import Context
     from pyplay.playbook.model import Play, Role, Task
     from pyplay.playbook.services import LoaderServices
+    from pyplay.source.shapes import ModuleOptions, Variables
     from pyplay.source.vault import VaultSecrets
 
 
@@ -43,7 +44,7 @@ class PlaybookLoader:
         settings: Settings,
         services: LoaderServices,
         *,
-        extra_vars: Mapping[str, Any] | None = None,
+        extra_vars: Variables | None = None,
         vault: VaultSecrets | None = None,
     ) -> None:
         self._workspace = Workspace(settings, services, extra_vars=extra_vars or {}, vault=vault)
@@ -89,7 +90,7 @@ class PlaybookLoader:
             return self._plays.parse_plays(raw, path)
         return []
 
-    def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
+    def make_task(self, play: Play, action: str, args: ModuleOptions, **fields: Any) -> Task:
         """Create a task for `play` that is not written in any file, such as fact gathering or an ad-hoc command.
 
         `fields` are attributes of `Task`. The task does not inherit the play's keywords, which are in `play.keywords`.

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.diagnostics.model import Origin
+    from pyplay.source.shapes import ModuleOptions, Variables
 
 
 class TaskKind(StrEnum):
@@ -85,9 +86,9 @@ class Role:
     identity: Any
     entry: str = "main"  # the value of `tasks_from`
     defaults: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    vars: Variables = field(default_factory=dict[str, Any])
     params: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    entry_vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    entry_vars: Variables = field(default_factory=dict[str, Any])
     dependencies: list[Role] = field(default_factory=list["Role"])
     parents: tuple[Role, ...] = ()
     allow_duplicates: bool = False
@@ -127,13 +128,13 @@ class Task:
     name: str | None = None
     own_id: str | None = None  # the keyword `id`
     address: str = ""  # a name that is the same in every run; see `addresses.py`
-    args: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    args: ModuleOptions = field(default_factory=dict[str, Any])
     arg_origins: Mapping[str, Origin] = field(default_factory=dict[str, "Origin"])
     role: Role | None = None
     implicit: bool = False  # inserted by the compiler to flush handlers or end a role; never printed
     depends_on: tuple[DependsOn, ...] = ()  # outermost first
     # variables
-    vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    vars: Variables = field(default_factory=dict[str, Any])
     block_vars: tuple[Mapping[str, Any], ...] = ()
     include_params: tuple[Mapping[str, Any], ...] = ()
     # conditions and loops
@@ -234,9 +235,9 @@ class Play:
     tasks: list[Block] = field(default_factory=list[Block])
     post_tasks: list[Block] = field(default_factory=list[Block])
     handlers: list[Block] = field(default_factory=list[Block])
-    vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    vars: Variables = field(default_factory=dict[str, Any])
     vars_files: tuple[Any, ...] = ()
-    file_vars: Mapping[str, Any] = field(default_factory=dict[str, Any])  # host-independent values of vars_files
+    file_vars: Variables = field(default_factory=dict[str, Any])  # host-independent values of vars_files
     vars_prompt: tuple[Mapping[str, Any], ...] = ()
     gather_facts: Any = None
     gather_subset: Any = None

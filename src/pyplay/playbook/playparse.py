@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.roleparse import RoleParser
     from pyplay.playbook.taskparse import TaskParser
     from pyplay.playbook.workspace import Workspace
+    from pyplay.source.shapes import ModuleOptions, Variables
 
 SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
 _IMPORTED_ROLE_ORDER = ("roles", "pre_tasks", "post_tasks", "tasks", "handlers")
@@ -62,7 +63,7 @@ class PlayParser:
         self._playbooks = AddressScope()
 
     def parse_file(
-        self, path: str, values: Mapping[str, Any] = _EMPTY, variables: Mapping[str, Any] = _EMPTY,
+        self, path: str, values: Mapping[str, Any] = _EMPTY, variables: Variables = _EMPTY,
         chain: TrailLink | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook at `path`.
@@ -76,7 +77,7 @@ class PlayParser:
 
     def parse_plays(
         self, raw: Any, path: str, *, basedir: str | None = None, values: Mapping[str, Any] = _EMPTY,
-        variables: Mapping[str, Any] = _EMPTY, chain: TrailLink | None = None, addresses: AddressScope | None = None,
+        variables: Variables = _EMPTY, chain: TrailLink | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook document `raw`.
 
@@ -121,7 +122,7 @@ class PlayParser:
             self.workspace.error("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
 
     def _import_playbook(  # noqa: PLR0917  # the arguments are passed on to `parse_file`
-        self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
+        self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Variables,
         chain: TrailLink, addresses: AddressScope,
     ) -> list[Play]:  # fmt: skip
         for other in raw:
@@ -176,7 +177,7 @@ class PlayParser:
         path: str,
         basedir: str,
         values: Mapping[str, Any],
-        variables: Mapping[str, Any],
+        variables: Variables,
         *,
         addresses: AddressScope,
     ) -> Play:
@@ -209,7 +210,7 @@ class PlayParser:
         play.flush_points.extend(self._make_flush_task(play) for _ in range(_FLUSH_POINTS))
         return play
 
-    def _with_vars_for_tags(self, play: Play, raw: SourceMap, variables: Mapping[str, Any]) -> Play:
+    def _with_vars_for_tags(self, play: Play, raw: SourceMap, variables: Variables) -> Play:
         """If one of the play's tags is a template, return `play` with its `vars` and `vars_files` attached.
 
         Tags are rendered while the play's keywords are being read, so the variables are needed before they have been
@@ -221,7 +222,7 @@ class PlayParser:
         entries = tuple(files) if is_list(files) else (files,) if files else ()
         return self._with_vars(play, _merge_vars(own if is_map(own) else None, variables), entries)
 
-    def _with_vars(self, play: Play, variables: Mapping[str, Any], files: tuple[Any, ...]) -> Play:
+    def _with_vars(self, play: Play, variables: Variables, files: tuple[Any, ...]) -> Play:
         if not files:
             return replace(play, vars=variables)
         before = Context(
@@ -307,7 +308,7 @@ class PlayParser:
             play, "ansible.builtin.meta", {RAW: "flush_handlers"}, kind=TaskKind.META, implicit=True, tags=("always",)
         )
 
-    def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
+    def make_task(self, play: Play, action: str, args: ModuleOptions, **fields: Any) -> Task:
         """Create and register a task for `play` that is not written in any file."""
         task = Task(
             id=self.workspace.new_id(), play_id=play.id, action=action, resolved_action=action, origin=play.origin,
@@ -318,7 +319,7 @@ class PlayParser:
         return task
 
 
-def _merge_vars(own: Mapping[str, Any] | None, overrides: Mapping[str, Any]) -> Mapping[str, Any]:
+def _merge_vars(own: Mapping[str, Any] | None, overrides: Mapping[str, Any]) -> Variables:
     """Return a play's own variables, overridden by the `vars` of the import_playbook entries that led to the play."""
     if not overrides:
         return own or {}

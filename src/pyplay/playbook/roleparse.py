@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.context import Context
     from pyplay.playbook.workspace import Workspace
+    from pyplay.source.shapes import Variables
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -44,7 +45,7 @@ class RoleUse:
     name: str
     origin: Origin | None
     values: Mapping[str, Any]
-    variables: Mapping[str, Any]
+    variables: Variables
     params: Mapping[str, Any]
     tasks_from: str = "main"
     vars_from: str = "main"
@@ -92,7 +93,7 @@ class RoleParser:
         return compile_role(role)
 
     def use_from_options(
-        self, name: str, options: Mapping[str, Any], values: Mapping[str, Any], variables: Mapping[str, Any],
+        self, name: str, options: Mapping[str, Any], values: Mapping[str, Any], variables: Variables,
         origin: Origin | None, *, public: bool,
     ) -> RoleUse:  # fmt: skip
         """Return the `RoleUse` that the `options` of an import_role or include_role describe."""
@@ -277,7 +278,7 @@ class RoleParser:
                 message = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
                 self.workspace.error("bad-meta", message, origin_of(spec), hint="write 'options: …' below it")
 
-    def _read_variables(self, role: _RoleLocation, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
+    def _read_variables(self, role: _RoleLocation, kind: str, name: str, use: RoleUse) -> Variables:
         """Return the role's defaults or vars, depending on `kind`.
 
         They come from the file `name`, or from all files in a directory of that name.

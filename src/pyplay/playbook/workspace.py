@@ -19,13 +19,14 @@ from pyplay.source import inputs
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Generator, Iterable, Sequence
 
     from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.context import Context
     from pyplay.playbook.model import Block, Play, Role, Task
     from pyplay.playbook.services import LoaderServices
+    from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
 
 
@@ -58,7 +59,7 @@ class Workspace:
     """
 
     def __init__(
-        self, settings: Settings, services: LoaderServices, *, extra_vars: Mapping[str, Any], vault: VaultSecrets | None
+        self, settings: Settings, services: LoaderServices, *, extra_vars: Variables, vault: VaultSecrets | None
     ) -> None:
         self.settings, self.services, self.extra_vars, self.vault = settings, services, extra_vars, vault
         self.collections = services.collections

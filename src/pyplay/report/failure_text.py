@@ -13,7 +13,9 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
+
+    from pyplay.source.shapes import ResultView
 
 _TEXT_KEYS = ("stdout", "stderr", "module_stdout", "module_stderr", "exception")
 _NEVER_SHOWN = frozenset({"msg", "stdout_lines", "stderr_lines", "unreachable", "evaluated_to", "failed_when_result"})
@@ -47,7 +49,7 @@ class FailureText:
         return text, re.sub(rf"(?<!\w){re.escape(host)}(?!\w)", "\0", text) if host in text else text
 
 
-def failure_text(result: Mapping[str, Any], action: str, *, private: bool, verbosity: int) -> FailureText:
+def failure_text(result: ResultView, action: str, *, private: bool, verbosity: int) -> FailureText:
     """Return the text of a failed `result`. `private` means that the task has `no_log`."""
     if private:
         return FailureText("the result is hidden by no_log")

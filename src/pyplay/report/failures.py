@@ -5,12 +5,14 @@ When a task fails in the same way on many hosts, the text reporters show these d
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.report.places import excerpt, origin_at
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
+
+    from pyplay.source.shapes import ResultView
 
 _MAX_MESSAGE_LINES = 12
 """How many lines of a failure message are shown. The rest are replaced by "(N more lines)"."""
@@ -35,7 +37,7 @@ class FailureFormatter:
         self._path = path
         self._shown_failures.clear()
 
-    def text(self, result: Mapping[str, Any], *, private: bool) -> str:
+    def text(self, result: ResultView, *, private: bool) -> str:
         """Return the message and source excerpt of a failed `result`.
 
         Return "" if the same message was already shown for another host. `private` means that the task has `no_log`.
@@ -49,7 +51,7 @@ class FailureFormatter:
         below = (self._source_excerpt(result, private=private), self.hint(result, private=private))
         return "\n".join([head, *(part for part in below if part)])
 
-    def place(self, result: Mapping[str, Any], *, private: bool) -> str:
+    def place(self, result: ResultView, *, private: bool) -> str:
         """Return the source excerpt and hint to print below the output line of a failed `result`.
 
         The output line already contains the result's `msg`, so the failure message is repeated in only two cases: if it
@@ -65,14 +67,14 @@ class FailureFormatter:
         self._shown_failures.add(text)
         return "\n".join(part for part in (new_text, self.hint(result, private=private)) if part)
 
-    def source(self, result: Mapping[str, Any], path: str, *, private: bool) -> str:
+    def source(self, result: ResultView, path: str, *, private: bool) -> str:
         """Return the source excerpt and hint of a failed `result` of the task at `path`, unless they were shown."""
         text = excerpt(origin_at(str(result.get("_ansible_origin") or path)), private=private)
         new_text = "" if text in self._shown_failures else text
         self._shown_failures.add(text)
         return "\n".join(part for part in (new_text, self.hint(result, private=private)) if part)
 
-    def hint(self, result: Mapping[str, Any], *, private: bool) -> str:
+    def hint(self, result: ResultView, *, private: bool) -> str:
         """Return the hint for a failed `result`, or "" if there is none or it was already shown in this run."""
         text = "" if private else str(result.get("_ansible_hint") or "")
         if not text or text in self._shown_hints:
@@ -80,7 +82,7 @@ class FailureFormatter:
         self._shown_hints.add(text)
         return f"  = help: {self._safe(text)}"
 
-    def _source_excerpt(self, result: Mapping[str, Any], *, private: bool) -> str:
+    def _source_excerpt(self, result: ResultView, *, private: bool) -> str:
         return excerpt(origin_at(str(result.get("_ansible_origin") or self._path)), private=private)
 
     def _truncate(self, message: str) -> str:
@@ -90,7 +92,7 @@ class FailureFormatter:
         return "\n".join(self._safe(line.rstrip()) for line in [*lines[:_MAX_MESSAGE_LINES], *more])
 
 
-def failure_reason(result: Mapping[str, Any]) -> str:
+def failure_reason(result: ResultView) -> str:
     """Return why `result` failed. Normally that is its `msg`.
 
     If `failed_when` was true or a condition raised an error, `msg` does not explain the failure. The condition's

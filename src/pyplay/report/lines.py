@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract.events import CENSORED_ITEM
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
     from pyplay.contract.messages import ItemResult, TaskResult
+    from pyplay.source.shapes import ResultView
 
 
 def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str]) -> str:
@@ -30,11 +31,11 @@ def item_label(item: ItemResult, safe: Callable[[str], str]) -> str:
     return safe(str(item.result.get(str(item.result.get("ansible_loop_var", "item")))))
 
 
-def _loop_var(result: Mapping[str, Any]) -> str:
+def _loop_var(result: ResultView) -> str:
     return str(result.get("ansible_loop_var", "item"))
 
 
-def without_item(result: Mapping[str, Any]) -> dict[str, Any]:
+def without_item(result: ResultView) -> dict[str, Any]:
     """Return `result` without its loop variables, for loops that set `loop_control.label` to hide the item.
 
     The item is kept if the task explicitly displays it, as `debug` with `var: item` does.
@@ -43,6 +44,6 @@ def without_item(result: Mapping[str, Any]) -> dict[str, Any]:
     return {key: value for key, value in result.items() if key not in hidden and key != "invocation"}
 
 
-def has_failed_items(result: Mapping[str, Any]) -> bool:
+def has_failed_items(result: ResultView) -> bool:
     """Whether an item of a loop's result failed."""
     return any(item.get("failed") for item in result.get("results") or ())

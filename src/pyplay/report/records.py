@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
     from pyplay.contract.events import HostStats, PlayStart, RunEnd, TaskStart
     from pyplay.contract.messages import ItemResult, TaskResult
+    from pyplay.source.shapes import ResultView
 
 _STATE_KEYS = ("failed", "skipped")
 """Keys that a task's record has only if they are true. The records of loop items never have them."""
@@ -84,7 +85,7 @@ def result_record(ended: TaskResult, action: str, labels: Sequence[Any], *, verb
     return record
 
 
-def _filter_keys(result: Mapping[str, Any], verbosity: int, *, private: bool) -> dict[str, Any]:
+def _filter_keys(result: ResultView, verbosity: int, *, private: bool) -> dict[str, Any]:
     record = {
         key: value
         for key, value in result.items()

@@ -11,10 +11,11 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.report.display_options import ResultFormat
+    from pyplay.source.shapes import ResultView
 
 
 def result_text(
-    result: Mapping[str, Any], action: str, form: ResultFormat, *, verbosity: int, pretty: bool | None = None
+    result: ResultView, action: str, form: ResultFormat, *, verbosity: int, pretty: bool | None = None
 ) -> str:
     """Format `result` in the format `form`. The caller must escape the text, which may come from a host.
 

@@ -9,6 +9,8 @@ from pyplay.playbook.action_table import traits_of
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.source.shapes import ResultView
+
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
 _KEYS_KEPT_UNDER_NO_LOG = ("attempts", "changed", "retries")
 NO_TRACEBACK = "(traceback unavailable)"
@@ -19,7 +21,7 @@ _HARMLESS_CHARACTERS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d
 """Non-printable characters that cannot control a terminal: newline, tab, Unicode spaces and joiners."""
 
 
-def clean(result: Mapping[str, Any], *, verbosity: int = 0, action: str = "") -> dict[str, Any]:
+def clean(result: ResultView, *, verbosity: int = 0, action: str = "") -> dict[str, Any]:
     """Return `result` without its internal keys. Below -vvv, `invocation` and tracebacks are removed too."""
     shown = {key: value for key, value in result.items() if not str(key).startswith("_ansible_")}
     if verbosity < 3:
@@ -51,7 +53,7 @@ def _without_state(item: Any) -> Any:
     return {key: value for key, value in values.items() if key not in ("failed", "skipped")}
 
 
-def censor(result: Mapping[str, Any], *, private: bool, looped: bool = False) -> Mapping[str, Any]:
+def censor(result: ResultView, *, private: bool, looped: bool = False) -> Mapping[str, Any]:
     """Return `result` as it may be shown. `private` means that the task has `no_log`.
 
     Under `no_log`, only a notice, `changed` and the number of attempts remain. If `looped` is true, the results of the
@@ -68,7 +70,7 @@ def censor(result: Mapping[str, Any], *, private: bool, looped: bool = False) ->
     return censored
 
 
-def is_gathered_facts(result: Mapping[str, Any], action: str) -> bool:
+def is_gathered_facts(result: ResultView, action: str) -> bool:
     """Whether `result` holds the facts from setup or gather_facts, which are too many to show at any verbosity."""
     succeeded = not any(result.get(state) for state in ("failed", "skipped", "unreachable"))
     return "censored" not in result and traits_of(action).shown == "facts" and succeeded
@@ -79,7 +81,7 @@ def is_debug(action: str) -> bool:
     return traits_of(action).shown == "message"
 
 
-def is_verbose(result: Mapping[str, Any]) -> bool:
+def is_verbose(result: ResultView) -> bool:
     """Whether the values of `result` are shown even without -v, like the results of `debug`."""
     return bool(result.get("_ansible_verbose_always"))
 

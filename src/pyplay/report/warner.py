@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.report.output import Output
+    from pyplay.source.shapes import ResultView
 
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
@@ -57,7 +58,7 @@ class Warner:
         text = warning_text(diagnostic, core_form=self._output.core_form)
         self._output.error(self._output.safe_error(text), colour)
 
-    def of_result(self, result: Mapping[str, Any], path: str, *, private: bool) -> None:
+    def of_result(self, result: ResultView, path: str, *, private: bool) -> None:
         """Write the warnings in `result`, which comes from the task at `path`.
 
         If `private` is true, the task has `no_log`, so report only that there are warnings.

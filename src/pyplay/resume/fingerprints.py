@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 
     from pyplay.engine.context import RunContext
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
 
 DEFINITION, NOTIFY, LOOP, VARIABLE, FILE = "definition", "notify", "loop", "variable ", "file "
@@ -60,7 +61,7 @@ def step_address(task: Task, plays: Mapping[int, Play]) -> str:
     return stable_address(task.address) or f"{plays[task.play_id].address} > ({task.action})"
 
 
-def item_digest(item_vars: Mapping[str, Any]) -> str:
+def item_digest(item_vars: Variables) -> str:
     """Return the digest of the loop item among `item_vars`, as `include_items` has it."""
     return _parts(item_vars.get(item_vars.get("ansible_loop_var", "")))[0]
 

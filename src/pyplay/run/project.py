@@ -32,7 +32,7 @@ from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.config.options import RunOptions
     from pyplay.content.collection_finder import Collections
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
     from pyplay.run.request import Caller, RunRequest
     from pyplay.shipping.search import ModuleSearch
+    from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.variables.fact_cache import Cache
@@ -267,7 +268,7 @@ class Project:
 
         return fact_cache(self.settings, self.warn, self.plugins.cache)
 
-    def cached_facts(self, host: str) -> Mapping[str, Any]:
+    def cached_facts(self, host: str) -> Variables:
         """Return the facts of `host` that are in the fact cache, for inventory plugins."""
         from pyplay.variables.facts import may_be_injected  # noqa: PLC0415  # listings have no facts
         from pyplay.variables.store import load_cached  # noqa: PLC0415
@@ -384,7 +385,7 @@ class Project:
         message = "Specified inventory, host pattern and/or --limit leaves us with no hosts to target."
         raise InventoryError.of("empty-limit", message, help=f"no host matches --limit {shell_word(limit)}")
 
-    def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
+    def render(self, value: Any, variables: Variables) -> Any:
         """Return `value` with its templates rendered against plain variables."""
         from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
         from pyplay.templating.templar import Templar  # noqa: PLC0415

@@ -11,17 +11,18 @@ from pyplay.run.passwords import read_password
 from pyplay.source import inputs
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.config.settings import Settings
     from pyplay.run.request import RunRequest
+    from pyplay.source.shapes import Variables
     from pyplay.templating.secrets import SecretTexts
 
 
 def run_options(
     request: RunRequest,
     settings: Settings,
-    extra_vars: Mapping[str, Any],
+    extra_vars: Variables,
     secrets: SecretTexts,
     earlier: RunOptions | None = None,
 ) -> RunOptions:

@@ -51,6 +51,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.quota import Quota
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import Blob
+    from pyplay.source.shapes import ModuleOptions
 
 START_TIMEOUT = 30.0
 # A call whose arguments are larger than this many bytes gets its own process, so that the memory is freed afterwards.
@@ -186,7 +187,7 @@ class RunnerClient:
     async def call(
         self,
         module: BuiltModule,
-        args: Mapping[str, Any],
+        args: ModuleOptions,
         *,
         timeout: float | None = None,  # noqa: ASYNC109  # enforced on the host too
         **options: Any,
@@ -201,7 +202,7 @@ class RunnerClient:
     def prepare(
         self,
         module: BuiltModule,
-        args: Mapping[str, Any],
+        args: ModuleOptions,
         *,
         blobs: Mapping[str, Blob] | None = None,
         sink: Callable[[bytes], None] | None = None,
@@ -365,7 +366,7 @@ async def _close_when_idle(session: RunnerSession) -> None:
         await session.close()
 
 
-def _may_share(module: BuiltModule, args: Mapping[str, Any], size: int) -> bool:
+def _may_share(module: BuiltModule, args: ModuleOptions, size: int) -> bool:
     """Whether a call may run in the shared child, a process that is reused for many calls (`remote.shared_child`)."""
     return (
         module.unshared_options is not None
@@ -375,7 +376,7 @@ def _may_share(module: BuiltModule, args: Mapping[str, Any], size: int) -> bool:
     )
 
 
-def _plain_arguments(module: BuiltModule, args: Mapping[str, Any]) -> bytes:
+def _plain_arguments(module: BuiltModule, args: ModuleOptions) -> bytes:
     """Return the content of the argument file that a script or binary module reads, or b"" for other modules."""
     match module.style:
         case "key_value":

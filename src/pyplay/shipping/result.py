@@ -8,11 +8,14 @@ from __future__ import annotations
 
 import json
 from itertools import islice
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.shipping.sanitizer import sanitize
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
+
+if TYPE_CHECKING:
+    from pyplay.source.shapes import Result
 
 # Together, the failed attempts to parse JSON may scan FAILED_SCAN_FACTOR times the length of the output, plus
 # MIN_FAILED_SCAN characters.
@@ -76,7 +79,7 @@ def parse_result(call: CallResult, limit: int = MAX_VALUES) -> dict[str, Any]:
     return result
 
 
-def has_too_many_lines(result: dict[str, Any], limit: int = MAX_VALUES) -> bool:
+def has_too_many_lines(result: Result, limit: int = MAX_VALUES) -> bool:
     """Whether `stdout_lines` or `stderr_lines` of `result` would have more than `limit` lines."""
     return any(
         isinstance(text, str) and len(text) > limit and sum(map(text.count, _LINE_ENDS)) > limit
@@ -95,7 +98,7 @@ def _rejection(call: CallResult, reason: str) -> dict[str, Any]:
     return {"failed": True, "changed": False, "msg": f"the module's result {reason}", "rc": call.rc}
 
 
-def _warn(result: dict[str, Any], text: str) -> None:
+def _warn(result: Result, text: str) -> None:
     result["warnings"] = [*(result.get("warnings") or ()), text]
 
 
@@ -137,7 +140,7 @@ def _try_decode(decoder: json.JSONDecoder, text: str, offset: int) -> tuple[obje
         return None, offset, 2 * len(text) - offset
 
 
-def _is_too_deep(result: dict[str, Any], text: str) -> bool:
+def _is_too_deep(result: Result, text: str) -> bool:
     """Whether `result`, which was parsed from `text`, is nested more than `MAX_DEPTH` levels deep."""
     if text.count("{") + text.count("[") <= MAX_DEPTH:
         return False
@@ -164,7 +167,7 @@ def _next_start(text: str, offset: int) -> int:
 
 def _failure_without_result(call: CallResult, text: str) -> dict[str, Any]:
     error = call.stderr.decode("utf-8", "replace")
-    result: dict[str, Any] = {
+    result: Result = {
         "failed": True,
         "changed": False,
         "msg": _failure_message(call.rc, error),

@@ -15,6 +15,8 @@ from pyplay.source.shapes import is_map
 if TYPE_CHECKING:
     from collections.abc import Container
 
+    from pyplay.source.shapes import Result
+
 _PRIVATE = "_ansible_"
 NOTICE_KEYS = ("warnings", "deprecations")
 MAX_NOTICES = 100
@@ -24,7 +26,7 @@ MAX_FACTS = 50_000
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 
 
-def sanitize(result: dict[str, Any]) -> dict[str, Any]:
+def sanitize(result: Result) -> dict[str, Any]:
     """Sanitize `result` in place and return it.
 
     Private keys are removed, and `diff`, `warnings` and `deprecations` are normalized. `warnings` and `deprecations`
@@ -53,7 +55,7 @@ def sanitize(result: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
-def normalize_notices(result: dict[str, Any], *extra_warnings: str) -> None:
+def normalize_notices(result: Result, *extra_warnings: str) -> None:
     """Make the `warnings` and `deprecations` of `result` the lists that reporters expect, and add `extra_warnings`."""
     warnings = list(extra_warnings)
     for key, normalize in (("warnings", _normalize_warnings), ("deprecations", _normalize_deprecations)):
@@ -78,7 +80,7 @@ def add_deprecators(deprecations: list[Any], module: str) -> None:
         )
 
 
-def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:
+def limit_facts(result: Result, allowed: Container[str]) -> None:
     """Remove the facts whose names are not in `allowed` from `result`, and add a warning about them."""
     facts: Any = result["ansible_facts"]
     forbidden = [name for name in facts if name not in allowed] if is_map(facts) else []

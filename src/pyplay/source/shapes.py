@@ -1,8 +1,21 @@
-"""Small checks of a value's form: type guards for dicts and lists, and a check for names that are used as keys."""
+"""The shapes of the values that packages hand to each other, and checks of a value's form."""
 
 from __future__ import annotations
 
-from typing import Any, TypeGuard
+from collections.abc import Mapping, Sequence
+from typing import Any, TypeAlias, TypeGuard
+
+JsonValue: TypeAlias = "bool | int | float | str | Sequence[JsonValue] | Mapping[str, JsonValue] | None"
+JsonObject: TypeAlias = Mapping[str, Any]
+"""A JSON object whose keys the reader knows, such as a stored record or a command's `--json` output."""
+Variables: TypeAlias = Mapping[str, Any]
+"""Variables or facts by name. A value is whatever YAML, a template or a plugin can produce."""
+ModuleOptions: TypeAlias = Mapping[str, Any]
+"""The options that a task gives to its module or action."""
+Result: TypeAlias = dict[str, Any]
+"""What a module or action returns, and `register` stores."""
+ResultView: TypeAlias = Mapping[str, Any]
+"""A `Result` that is only read."""
 
 
 def is_map(value: object) -> TypeGuard[dict[Any, Any]]:

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import Result, Variables
     from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
 
@@ -33,7 +34,7 @@ class FactStore:
     def __init__(self) -> None:
         self.layers: dict[str, dict[str, dict[str, Any]]] = {}
 
-    def take(self, result: dict[str, Any], task: Task, host: str) -> dict[str, Any] | None:
+    def take(self, result: Result, task: Task, host: str) -> dict[str, Any] | None:
         """Collect the `ansible_facts` in `result` for `host`. Return the facts, or None if there are none."""
         facts = result.get("ansible_facts")
         cacheable = bool(result.pop(CACHEABLE, False))
@@ -59,7 +60,7 @@ class FactStore:
         add_vars(self.layers.setdefault(layer, {}).setdefault(host, new_layer(layer)), values, merging=False)
 
 
-def overruled_facts(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -> set[str]:
+def overruled_facts(unexpected: Iterable[str], scope: Scope, result: Result) -> set[str]:
     """Return the `unexpected` facts that must not replace an inventory variable or role default of the same name.
 
     A fact is unexpected if it is mentioned neither in the module's code nor in the task. If any fact is overruled, a
@@ -79,7 +80,7 @@ def overruled_facts(unexpected: Iterable[str], scope: Scope, result: dict[str, A
 
 
 def facts_as_variables(
-    facts: Mapping[str, Any], task: Task, templar: Templar, scope: Callable[[], Scope], *, injects: bool
+    facts: Variables, task: Task, templar: Templar, scope: Callable[[], Scope], *, injects: bool
 ) -> dict[str, Any]:
     """Return the variables through which later loop items see the `facts` that `task` has just set.
 

@@ -6,22 +6,21 @@ tasks therefore needs no knowledge of look-ahead.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.hosts.connection_options import Destination
 
 
 class Gate:
     """A hook that can observe, delay or stop a task's module calls."""
 
-    def before_call(self, module: BuiltModule, destination: Destination, args: Mapping[str, Any]) -> None:
+    def before_call(self, module: BuiltModule, destination: Destination, args: ModuleOptions) -> None:
         """Inspect a call before any connection is made for it."""
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:

@@ -58,6 +58,7 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import JobState
     from pyplay.playbook.model import Play, Task
     from pyplay.shipping.call_status import CallStatus
+    from pyplay.source.shapes import ModuleOptions, Result, Variables
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.gate import Gate
@@ -70,7 +71,7 @@ INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 class ItemOutcome:
     """The outcome of one item: its result with Ansible's keys, and its requests to the controller."""
 
-    result: dict[str, Any]
+    result: Result
     private: bool = False
     delegate: str | None = None
     delegate_address: str | None = None
@@ -84,7 +85,7 @@ class ItemOutcome:
     was_cut_off: bool = False  # a lost connection, a lost Runner or the timeout has ended the item
     was_reported: bool = False  # a stopped run has finished and reported the item
     attachments: Any = None  # what the mode has recorded about the item
-    replaced_result: dict[str, Any] | None = None  # the action's own result, if an error in `until` replaced it
+    replaced_result: Result | None = None  # the action's own result, if an error in `until` replaced it
     check_mode: bool = False
     touched: Sequence[tuple[str, str]] = ()  # the kind and name of each resource that the item changed
 
@@ -97,12 +98,12 @@ class ItemOutcome:
 class HaltError(Exception):
     """Raised by middleware inside an attempt to stop the host. `result` says why."""
 
-    def __init__(self, result: dict[str, Any]) -> None:
+    def __init__(self, result: Result) -> None:
         self.result = result
         super().__init__(result["msg"])
 
 
-def unexpected_failure(error: Exception) -> dict[str, Any]:
+def unexpected_failure(error: Exception) -> Result:
     """Return the result of a task that raised `error`, which no code expected. Call it while handling `error`."""
     return outcome.failure(f"Task failed: unexpected {type(error).__name__}: {error}", exception=traceback.format_exc())
 
@@ -166,7 +167,7 @@ class ItemRun:
         host: str,
         *,
         base: Templar,
-        item_vars: Mapping[str, Any],
+        item_vars: Variables,
         loop_state: LoopState,
         register: str | None,
         on_retry: Callable[[ItemOutcome], None],
@@ -178,7 +179,7 @@ class ItemRun:
         self.gate, self._named_by_data, self.unexpected_facts = gate, False, set[str]()
         self._when_checked, self.outcome = private is not None, ItemOutcome({}, private=bool(private))
         self._delegate_variables: dict[str, Any] | None = None
-        self.arguments: Mapping[str, Any] | None = None
+        self.arguments: ModuleOptions | None = None
         self.overrides: Mapping[str, Any] | None = None
         self.facts_owner, self._parts = host, NO_PARTS
         self.sent: list[CallStatus] = []
@@ -333,7 +334,7 @@ class ItemRun:
             self._on_retry(replace(self.outcome, result=retried))
             await self.context.sleep(await self.context.evaluator.run(delay_of, self.templar(), self.task))
 
-    async def evaluate_conditions(self, result: dict[str, Any]) -> bool:
+    async def evaluate_conditions(self, result: Result) -> bool:
         """Evaluate changed_when, failed_when and until, updating `result`; return whether the item is done."""
         task, evaluate = self.task, self.context.evaluator.run
         if not (task.changed_when or task.failed_when or task.until):
@@ -354,7 +355,7 @@ class ItemRun:
             self.outcome.replaced_result = {**result, "failed": True}
             raise
 
-    def _apply_condition(self, result: dict[str, Any], conditions: Sequence[Any], keyword: str) -> bool:
+    def _apply_condition(self, result: Result, conditions: Sequence[Any], keyword: str) -> bool:
         """Set `changed` or `failed` of `result`; return whether the conditions could be evaluated."""
         templar = self.templar()
         if self._parts.conditions.defers(templar, conditions, keyword, result):
@@ -371,12 +372,12 @@ class ItemRun:
             result["changed"] = holds
         return True
 
-    def visible(self, result: dict[str, Any]) -> Any:
+    def visible(self, result: Result) -> Any:
         """Return `result` as templates see it."""
         predicted = self._parts.conditions.prediction(result)
         return outcome.without_internal_keys(result) if predicted is None else predicted
 
-    def expose_result(self, result: dict[str, Any]) -> None:
+    def expose_result(self, result: Result) -> None:
         """Make the result visible to until, changed_when, labels, and the items after this one."""
         overlay = self.loop_state.overlay
         if self._register:
@@ -440,7 +441,7 @@ class ItemRun:
         """The host on which the item runs."""
         return self.outcome.delegate or self.host
 
-    def _unreachable_result(self, error: HostUnreachable) -> dict[str, Any]:
+    def _unreachable_result(self, error: HostUnreachable) -> Result:
         """Return the result of a lost connection.
 
         If a delegate is unreachable, the task fails, and the task's own host stays reachable. There are two exceptions.
@@ -583,7 +584,7 @@ class ItemRun:
         if background is not None and not traits_of(self.task.resolved_action).may_run_in_background:
             raise ActionFailed(f"{self.task.action} does not support async, because part of it runs on the controller")
 
-    async def _take_facts(self, call: ActionCall, result: dict[str, Any], unexpected: set[str]) -> None:
+    async def _take_facts(self, call: ActionCall, result: Result, unexpected: set[str]) -> None:
         """Store the facts in `result`, and make them visible to later loop items.
 
         `unexpected` names the facts that are mentioned neither in the module's code nor in the task.
@@ -605,7 +606,7 @@ class ItemRun:
             self.loop_state.overlay.update(variables)
 
 
-def _has_null_file(args: Mapping[str, Any]) -> bool:
+def _has_null_file(args: ModuleOptions) -> bool:
     """Whether the arguments of an include name a file that is null."""
     return any(name in args and args[name] is None for name in ("_raw_params", "file"))
 

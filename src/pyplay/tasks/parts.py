@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from typing import Concatenate
 
     from pyplay.actions.base import ActionCall, Remote
+    from pyplay.source.shapes import ModuleOptions, Result, ResultView
     from pyplay.tasks.background import Background
     from pyplay.tasks.remote import TaskRemote
     from pyplay.templating.templar import Templar
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 T = TypeVar("T")
 
-Result: TypeAlias = dict[str, Any]
 RunItem: TypeAlias = "Callable[[], Awaitable[Result]]"
 RunAttempts: TypeAlias = "Callable[[int], Awaitable[Result]]"
 RunAction: TypeAlias = "Callable[[ActionCall], Awaitable[Result]]"
@@ -51,7 +51,7 @@ class Conditions:
         del templar, conditions
         return False
 
-    def prediction(self, result: Mapping[str, Any]) -> Unknown | None:
+    def prediction(self, result: ResultView) -> Unknown | None:
         """Return what templates see in place of `result`, if it is not fully known."""
         del result
         return None
@@ -73,7 +73,7 @@ class RemoteCall(NamedTuple):
 
     remote: TaskRemote
     name: str
-    args: Mapping[str, Any]
+    args: ModuleOptions
     options: Mapping[str, Any]
 
     def send(self) -> Awaitable[Result]:
@@ -118,7 +118,7 @@ class InterceptedRemote(ObservedRemote):
     def __init__(self, plain: Remote, middleware: Sequence[CallMiddleware]) -> None:
         self.plain, self._send = cast("TaskRemote", plain), chain(middleware, RemoteCall.send)
 
-    def module(self, name: str, args: Mapping[str, Any], **options: Any) -> Awaitable[Result]:
+    def module(self, name: str, args: ModuleOptions, **options: Any) -> Awaitable[Result]:
         """Call a module, as `Remote.module` does."""
         return self._send(RemoteCall(self.plain, name, args, options))
 

@@ -15,7 +15,7 @@ from pyplay.playbook.action_table import ActionTraits, traits_of
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from pyplay.source.shapes import ModuleOptions, Result
 
 LACKS = "_lacks"
 """The key of a failed check-mode result that names the missing object: [kind, name]."""
@@ -40,7 +40,7 @@ class PossibleObjects:
     paths: set[str] = field(default_factory=set[str])
     unknown: bool = False
 
-    def note(self, module: ActionTraits, args: Mapping[str, Any]) -> None:
+    def note(self, module: ActionTraits, args: ModuleOptions) -> None:
         """Record the objects that a call of `module` would have created."""
         name = str(args.get("name") or args.get("user") or "")
         if args.get("state") == "absent" and module.name in ("file", "group", "user"):
@@ -86,7 +86,7 @@ class Predictions:
     def __init__(self) -> None:
         self._hosts: dict[str, PossibleObjects] = {}
 
-    def adjust_result(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
+    def adjust_result(self, host: str, module: str, args: ModuleOptions, result: Result) -> Result:
         """Return a check-mode result. If it failed only for lack of an object that may exist by now, drop the failure.
 
         Also record the objects that the call would have created, and remove LACKS from `result`.
@@ -103,7 +103,7 @@ class Predictions:
         objects = self._hosts.get(host)
         return objects is not None and objects.may_contain(kind, name)
 
-    def _without_failure(self, host: str, module: str, result: dict[str, Any], lacks: list[str]) -> dict[str, Any]:
+    def _without_failure(self, host: str, module: str, result: Result, lacks: list[str]) -> Result:
         kind, name = lacks
         if not self.may_exist(host, kind, name):
             return result

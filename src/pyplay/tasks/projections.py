@@ -23,6 +23,7 @@ from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import Result
     from pyplay.templating.templar import Templar
 
 TASK = "_task"
@@ -46,7 +47,7 @@ def _mentions_task(raw: Any) -> bool:
     return any(map(_mentions_task, raw.values() if is_map(raw) else raw if is_list(raw) else ()))
 
 
-def task_variable(result: dict[str, Any] | None, items: Sequence[dict[str, Any]] | None) -> dict[str, Any]:
+def task_variable(result: Result | None, items: Sequence[dict[str, Any]] | None) -> dict[str, Any]:
     """Return the value of `_task` while a task runs.
 
     `result` is the newest result. `items` holds the results of the loop's items so far, or is None without a loop.

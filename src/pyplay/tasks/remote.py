@@ -62,6 +62,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
+    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.connection_options import Destination
@@ -140,7 +141,7 @@ class TaskRemote:
     async def module(
         self,
         name: str,
-        args: Mapping[str, Any],
+        args: ModuleOptions,
         *,
         blobs: Mapping[str, bytes | str] | None = None,
         check_mode: bool | None = None,
@@ -218,7 +219,7 @@ class TaskRemote:
         self._answered = destination, runner
         return result
 
-    def _keep_secrets(self, module: BuiltModule, args: Mapping[str, Any]) -> list[str]:
+    def _keep_secrets(self, module: BuiltModule, args: ModuleOptions) -> list[str]:
         """Mask the secret arguments of a call from now on. Return all the secrets that occur in `args`."""
         secrets, texts = self._request.templar.environment.secrets, texts_in(args)
         for text in texts_in([args[name] for name in module.secret_options if name in args])[:_MAX_MODULE_SECRETS]:
@@ -275,7 +276,7 @@ class TaskRemote:
             return await self._context.evaluator.in_thread(parse_result, answer)
         return parse_result(answer)
 
-    def _fact_rule(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactRule:
+    def _fact_rule(self, called_as: str, module: BuiltModule, args: ModuleOptions) -> FactRule:
         """Return the rule that says which facts a call may return.
 
         If data from the host chose the module, the rule is strict. Otherwise, a host could choose a module that is
@@ -346,7 +347,7 @@ class TaskRemote:
         if (check_mode, background) != (self._request.check_mode, self._request.background):
             self._request = replace(self._request, check_mode=check_mode, background=background)
 
-    async def _close_blocking_runners(self, module: str, args: Mapping[str, Any], destination: Destination) -> None:
+    async def _close_blocking_runners(self, module: str, args: ModuleOptions, destination: Destination) -> None:
         """Close the Runners that would block a call of `module`."""
         is_blocking_user = None if self._request.check_mode else blocking_users(module, args)
         if is_blocking_user is not None:
@@ -398,8 +399,8 @@ class TaskRemote:
         start = (await self._prepare()).start
         return start.remote_tmp, *start.system_tmpdirs
 
-    def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> dict[str, Any]:
-        result: dict[str, Any] = {
+    def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> Result:
+        result: Result = {
             "rc": status,
             "stdout": out.decode("utf-8", "backslashreplace"),
             "stderr": errors.decode("utf-8", "backslashreplace"),
@@ -514,7 +515,7 @@ class TaskRemote:
             ),
         }
 
-    def _note_interpreter(self, result: dict[str, Any], runner: RunnerClient, destination: Destination) -> None:
+    def _note_interpreter(self, result: Result, runner: RunnerClient, destination: Destination) -> None:
         """Report the discovered interpreter as a fact: once, and again after the fact was cleared."""
         interpreter, request = runner.interpreter, self._request
         if not interpreter.discovered or request.target != request.owner:
@@ -555,7 +556,7 @@ def _open_files_limit(templar: Templar, default: int) -> int:
     return int(value)
 
 
-def _add_hint(result: dict[str, Any], destination: Destination) -> None:
+def _add_hint(result: Result, destination: Destination) -> None:
     if destination.become is None:
         add_become_hint(result, lambda: connection_options.login_user(destination.connection))
 

@@ -37,6 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
     from pyplay.shipping.call_status import CallStatus
+    from pyplay.source.shapes import Result, ResultView, Variables
     from pyplay.tasks.context import TaskContext
     from pyplay.templating.templar import Templar
 
@@ -296,7 +297,7 @@ class TaskRun:
 
     def run_item(
         self,
-        item_vars: Mapping[str, Any],
+        item_vars: Variables,
         gate: Gate = NO_GATE,
         *,
         base: Templar | None = None,
@@ -356,7 +357,7 @@ class TaskRun:
         if seconds > 0:
             await self.context.sleep(seconds)
 
-    async def _label(self, ended: ItemOutcome, item_vars: Mapping[str, Any], item: Any, earlier: dict[str, Any]) -> Any:
+    async def _label(self, ended: ItemOutcome, item_vars: Variables, item: Any, earlier: dict[str, Any]) -> Any:
         """Return the item's rendered label, or None to show the item itself.
 
         A label can read the item's own result. It cannot read the item's own facts, only those of earlier items.
@@ -377,7 +378,7 @@ class TaskRun:
             return item
         return item if label is OMIT else label
 
-    async def _should_break(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
+    async def _should_break(self, ended: ItemOutcome, item_vars: Variables) -> bool:
         """Whether `break_when` ends the loop after this item."""
         control = self.task.loop_control
         if control is None or not control.break_when:
@@ -393,10 +394,10 @@ class TaskRun:
         ended.result["break_when_result"] = false_condition is None
         return false_condition is None
 
-    def _item_templar(self, item_vars: Mapping[str, Any]) -> Templar:
+    def _item_templar(self, item_vars: Variables) -> Templar:
         return self.base.with_vars({**self.loop_state.overlay, **item_vars})
 
-    async def finish(self, result: dict[str, Any]) -> TaskResult:
+    async def finish(self, result: Result) -> TaskResult:
         """Return the `TaskResult` for `result` and the outcomes so far."""
         task = self.task
         failed, unreachable = bool(result.get("failed")), bool(result.get("unreachable"))
@@ -446,7 +447,7 @@ class TaskRun:
         )
         return tuple(dict.fromkeys(touched))
 
-    async def _with_projections(self, finished: TaskResult, result: dict[str, Any]) -> TaskResult:
+    async def _with_projections(self, finished: TaskResult, result: Result) -> TaskResult:
         """Add the variables of a `register` mapping to the result. If one cannot be rendered, the task fails."""
         for ended in self.outcomes:
             if (unknown := self._hooks.conditions.prediction(ended.result)) is not None:
@@ -568,7 +569,7 @@ def _can_skip_quickly(task: Task) -> bool:
 
 
 def _with_item(
-    result: Mapping[str, Any], item_vars: Mapping[str, Any], loop: Loop, is_result_key: Callable[[str], bool]
+    result: ResultView, item_vars: Variables, loop: Loop, is_result_key: Callable[[str], bool]
 ) -> dict[str, Any]:
     """Return an item's result with the loop's variables added.
 

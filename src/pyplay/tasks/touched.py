@@ -11,6 +11,8 @@ from pyplay.source.shapes import is_list
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.source.shapes import ModuleOptions, ResultView
+
 _PACKAGES = "package", ("name", "pkg", "package", "deb")
 _SERVICES = "service", ("name", "service", "unit")
 _NAMED_BY = {
@@ -31,7 +33,7 @@ _NAMED_BY = {
 """By module: the kind of its resources, and the options that may name them."""
 
 
-def touched_by(action: str, arguments: Mapping[str, Any], result: Mapping[str, Any]) -> list[tuple[str, str]]:
+def touched_by(action: str, arguments: ModuleOptions, result: ResultView) -> list[tuple[str, str]]:
     """Return the kind and name of each resource that a call of `action` acts on. A command usually names none."""
     traits, module = traits_of(action), short_name(action).rpartition(".")[2]
     if not traits.contacts_host or traits.writes_here:

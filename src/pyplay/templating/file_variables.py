@@ -18,14 +18,13 @@ from pyplay.source.text import Trusted
 from pyplay.templating.scope import MISSING
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
+    from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
 
 RUN_DATE = "template_run_date"
 
 
-def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings: Any) -> Mapping[str, Any]:
+def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings: Any) -> Variables:
     """Return the extra variables for rendering the template file at `path`. Raises OSError.
 
     `src` is the file's name as written in the task, and `dest` is the destination on the host. `ansible_managed` is

@@ -1,8 +1,8 @@
-"""How inline `!vault` values appear in templates: as `DecryptedText`, or as `Undecryptable` if they cannot be decrypted.
+"""How inline `!vault` values appear in templates: as `DecryptedText`, or as `Undecryptable`.
 
-A `Undecryptable` value may be passed around, and fails only when it is used. So the other keys of a mapping stay readable, the
-test `vault_encrypted` works, and the filter `unvault` can still decrypt the value.
-Source: observed in ansible-core 2.21.
+An `Undecryptable` value may be passed around, and fails only when it is used. So the other keys of a mapping stay
+readable, the test `vault_encrypted` works, and the filter `unvault` can still decrypt the value. Source: observed in
+ansible-core 2.21.
 """
 
 from __future__ import annotations

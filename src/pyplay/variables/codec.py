@@ -28,8 +28,9 @@ class UnknownReferenceError(Exception):
 def known(kind: str, number: int) -> Any:
     """Represent a play, role or task in a pickle.
 
-    Such an object is pickled as a call of this function, with the object's type and id as arguments. `ValueCodec.decode`
-    replaces the function with its own lookup. So this body runs only if the data is unpickled without a `ValueCodec`.
+    Such an object is pickled as a call of this function, with the object's type and id as arguments.
+    `ValueCodec.decode` replaces the function with its own lookup. So this body runs only if the data is unpickled
+    without a `ValueCodec`.
     """
     raise UnknownReferenceError(f"{kind} {number}")
 

@@ -15,9 +15,10 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
     from pyplay.config.settings import Settings
+    from pyplay.source.shapes import Variables
 
 
 class Cache(Protocol):
@@ -26,7 +27,7 @@ class Cache(Protocol):
     def load(self, host: str, /) -> Any:
         """Return the facts of `host`, or None."""
 
-    def save(self, host: str, facts: Mapping[str, Any], /, max_size: int = 0) -> None:
+    def save(self, host: str, facts: Variables, /, max_size: int = 0) -> None:
         """Store the facts of `host`."""
 
     def remove(self, host: str, /) -> None:
@@ -67,7 +68,7 @@ class FactCache:
         facts = self._files.load(host)
         return dict(facts) if is_map(facts) else None
 
-    def save(self, host: str, facts: Mapping[str, Any], max_size: int = 0) -> None:
+    def save(self, host: str, facts: Variables, max_size: int = 0) -> None:
         """Save the facts of `host`, replacing the previous ones atomically. Raises OversizeError."""
         if not self._writable:
             return
@@ -95,7 +96,7 @@ class BoundedCache:
         self._cache, self._max_size, self._on_warning = cache, (max_host_data << 20) // 16, on_warning
         self._dropped: set[str] = set()
 
-    def save(self, host: str, facts: Mapping[str, Any]) -> None:
+    def save(self, host: str, facts: Variables) -> None:
         """Save the facts of `host`, or forget them if they are too large."""
         from pyplay.source.json_cache import OversizeError  # noqa: PLC0415  # most runs keep no facts
 

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from pyplay.inventory.members import Host
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Variables
     from pyplay.variables.store import Store
 
 
@@ -24,7 +25,7 @@ class RunState(Protocol):
     settings: Settings
     options: RunOptions
     store: Store
-    extra_vars: Mapping[str, Any]
+    extra_vars: Variables
     basedir: str
     merging: bool
     inject_facts: bool

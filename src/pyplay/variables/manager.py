@@ -7,7 +7,7 @@ have their own manager.
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.inventory.layers import host_layers
 from pyplay.inventory.members import Host
@@ -23,13 +23,14 @@ from pyplay.variables.precedence import build_stack
 from pyplay.variables.scope import UnconnectedScope, VariableScope
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.templar import Templar
@@ -68,7 +69,7 @@ class VariableManager:
         inventory: Inventory | Callable[[], Inventory],
         plays: Sequence[Play],
         settings: Settings,
-        extra_vars: Mapping[str, Any],
+        extra_vars: Variables,
         options: RunOptions,
         store: Store,
         *,

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from pyplay.inventory.model import Inventory
+    from pyplay.source.shapes import Variables
     from pyplay.variables.fact_cache import Cache
     from pyplay.variables.log import LogEntry, LogReader
 
@@ -53,7 +54,7 @@ def new_layer(layer: str) -> dict[str, Any]:
     return SourceMap() if layer in ("vars_files", "include_vars") else {}
 
 
-def strip_fact_prefixes(facts: Mapping[str, Any]) -> dict[str, Any]:
+def strip_fact_prefixes(facts: Variables) -> dict[str, Any]:
     """Return `facts` as they appear under `ansible_facts`, where `ansible_os_family` is called `os_family`."""
     return {
         name if name in _KEEP_PREFIX else name.removeprefix(_FACT_PREFIX): value
@@ -132,7 +133,7 @@ class Store:
             self._pending = {key: entries for key, entries in self._pending.items() if key[0] not in play_layers}
         elif self._inventory is not None:
             if (added := delta.values.get("add_host")) and (host := self._inventory.hosts.get(added["name"])):
-                variables: Mapping[str, Any] = added.get("vars") or {}
+                variables: Variables = added.get("vars") or {}
                 changed = (name for name in variables if variables[name] != host.vars.get(name))
                 self.changed_by_add_host.setdefault(host.name, set()).update(changed)
             change_inventory(self._inventory, delta.values)
@@ -211,7 +212,7 @@ class Store:
             self._load_cached(self.cache, host)
         return self._layers[layer].get(host, _EMPTY)
 
-    def facts(self, host: str) -> Mapping[str, Any]:
+    def facts(self, host: str) -> Variables:
         """Return the facts of `host` under the names that modules gave them."""
         return self.layer("facts", host)
 

@@ -15,6 +15,7 @@ from pyplay.variables.trust import resolve_tracking_data
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -50,7 +51,7 @@ As in Ansible, the aliases `host` and `group` do become variables.
 _HOST_AND_PORT = re.compile(r"(?P<name>\[[^\]]+\]|[^:\[\]]+):(?P<port>\d+)")
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the host, its groups and variables; the controller changes the inventory."""
     args = call.args
     raw_name = next((args[key] for key in _NAME_OPTIONS if args.get(key)), None)

@@ -9,6 +9,7 @@ from pyplay.actions.options import Options
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -34,7 +35,7 @@ OPTIONS = {
 _OPTIONS = Options("assert", OPTIONS)
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the success message, or raise ActionFailed with the condition that does not hold."""
     args = _OPTIONS.check({"that": None, **call.args} if "that" in call.task.args else call.args)
     for option in ("fail_msg", "success_msg"):

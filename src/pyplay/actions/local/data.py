@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.options import Options
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {"input": {"type": "raw", "doc": "Any value. Changing it counts as an update."}},
@@ -19,7 +20,7 @@ OPTIONS = {
 _OPTIONS = Options("pyplay.builtin.data", OPTIONS)
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the value as `output`.
 
     No host is contacted, because `planning.lifecycle` intercepts the module call.

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
     from pyplay.templating.templar import Templar
 
 OPTIONS = {
@@ -34,12 +35,12 @@ OPTIONS = {
 _OPTIONS = Options("debug", OPTIONS)
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return `msg`, or the value of `var` with the expression itself as its key."""
     args = _OPTIONS.check(call.args)
     if call.verbosity < args["verbosity"]:
         return {"skipped": True, "skipped_reason": "Verbosity threshold not met."}
-    result: dict[str, Any] = {"_ansible_verbose_always": True}
+    result: Result = {"_ansible_verbose_always": True}
     if "var" in args:
         result.update(await call.render(_evaluate_var, call, args["var"]))
     elif args["msg"] is not None:

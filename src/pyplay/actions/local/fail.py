@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -24,7 +25,7 @@ _OPTIONS = Options("fail", OPTIONS)
 _DEFAULT_MESSAGE = "Failed as requested from task"
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Raise ActionFailed with the task's message."""
     args = _OPTIONS.check(call.args)
     raise ActionFailed(_DEFAULT_MESSAGE if args["msg"] == "" else args["msg"])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import REQUEST_KEY, ActionFailed
 from pyplay.actions.local.group_names import refuse_host_names
@@ -10,6 +10,7 @@ from pyplay.actions.options import Options, strings
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -24,7 +25,7 @@ OPTIONS = {
 _OPTIONS = Options("group_by", OPTIONS)
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the group and its parents; the controller changes the inventory."""
     if call.args.get("key") in (None, ""):
         raise ActionFailed("the 'key' param is required when using group_by")

@@ -29,6 +29,7 @@ from pyplay.templating.scope import MISSING
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.source.shapes import ModuleOptions, Result
 
 OPTIONS = {
     "options": {
@@ -77,7 +78,7 @@ class _FilesRead:
     encrypted: bool = False
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the variables as `ansible_facts`, untemplated, and the files they came from.
 
     If any file is encrypted as a whole, reporters hide the result.
@@ -110,7 +111,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     }
 
 
-def _check_names(args: Mapping[str, Any]) -> None:
+def _check_names(args: ModuleOptions) -> None:
     option_names = names_in(options_in(OPTIONS))
     for option in args:
         if option not in option_names:

@@ -13,6 +13,7 @@ from pyplay.source.text import may_be_evaluated
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -36,13 +37,13 @@ _OPTIONS = Options("pause", OPTIONS)
 _NOT_INTERACTIVE_WARNING = "Not waiting for response to prompt as stdin is not interactive"
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Wait, and return any typed text as `user_input`."""
     seconds, unit = _duration(call.args)
     args = _OPTIONS.check(call.args)
     echo: bool = args["echo"]
     started, start_clock = dt.datetime.now().astimezone().replace(tzinfo=None), time.monotonic()
-    result: dict[str, Any] = {"echo": echo, "rc": 0, "stderr": "", "start": str(started), "user_input": ""}
+    result: Result = {"echo": echo, "rc": 0, "stderr": "", "start": str(started), "user_input": ""}
     if seconds is not None:
         await call.prompter.show(f"Pausing for {seconds:g} seconds" + ("" if echo else " (output is hidden)"))
     if seconds is None or call.prompter.interactive:
@@ -57,7 +58,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     return result
 
 
-async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | None, *, echo: bool) -> None:
+async def _prompt(call: ActionCall, result: Result, seconds: float | None, *, echo: bool) -> None:
     if not call.prompter.interactive:
         result["warnings"] = [_NOT_INTERACTIVE_WARNING]
         return

@@ -12,6 +12,7 @@ from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -26,7 +27,7 @@ OPTIONS = {
 _OPTIONS = Options("set_fact", OPTIONS)
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the values as `ansible_facts`. Raises ActionRefused for invalid names."""
     args = _OPTIONS.check(call.args)
     facts: dict[str, Any] = {}

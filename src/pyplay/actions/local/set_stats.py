@@ -14,6 +14,7 @@ from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import ModuleOptions, Result
 
 OPTIONS = {
     "options": {
@@ -29,7 +30,7 @@ OPTIONS = {
 _OPTIONS = Options("set_stats", OPTIONS)
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Return the values as `ansible_stats`; the controller adds them up."""
     args = _OPTIONS.check(call.args)
     data = args.get("data", {})
@@ -58,7 +59,7 @@ def _render_keys(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
     return values
 
 
-def _flag(args: Mapping[str, Any], option: str, *, default: bool) -> bool:
+def _flag(args: ModuleOptions, option: str, *, default: bool) -> bool:
     """Return a boolean option. Text that is not a boolean counts as false (observed with ansible-core 2.21)."""
     value = args.get(option)
     return default if value is None else read_boolean(value) is True

@@ -15,6 +15,7 @@ from pyplay.templating.scope import MISSING
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
+    from pyplay.source.shapes import Result
 
 OPTIONS = {
     "options": {
@@ -41,7 +42,7 @@ _OPTIONS = Options("validate_argument_spec", OPTIONS)
 _RULES = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
 
 
-async def run(call: ActionCall) -> dict[str, Any]:
+async def run(call: ActionCall) -> Result:
     """Check the variables that `argument_spec` names. Raises ActionFailed if any of them is invalid.
 
     A value in `provided_arguments` is used instead of the variable of the same name.

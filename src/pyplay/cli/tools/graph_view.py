@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.source.shapes import JsonObject
 
 _OPTIONS_FIXED_BY_PLAN = (
     "inventory",
@@ -83,7 +84,7 @@ def _print_graphs(project: Project, console: Console, params: Mapping[str, Any],
     return 2 if any(picture.findings for picture in graphs) else 0
 
 
-def _format_document(document: Mapping[str, Any], form: str) -> str:
+def _format_document(document: JsonObject, form: str) -> str:
     if form == "json":
         return json.dumps(document, indent=2) + "\n"
     lines = {"audit": audit_lines, "mermaid": mermaid_lines}.get(form, dot_lines)

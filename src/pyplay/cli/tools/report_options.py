@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
 
 FORMAT = (
     o.option(
@@ -34,7 +35,7 @@ def format_of(params: Mapping[str, Any]) -> str:
     return "json" if params["as_json"] else chosen or "text"
 
 
-def show(document: Mapping[str, Any], output: Output, output_format: str, *, is_drift: bool = False) -> None:
+def show(document: JsonObject, output: Output, output_format: str, *, is_drift: bool = False) -> None:
     """Write the document of a plan, or of a drift report."""
     import json  # noqa: PLC0415  # --help needs none of it
 

@@ -9,22 +9,23 @@ task affects without naming it, such as a parent directory.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.entries import BadEntryError
 from pyplay.ledger.resources.model import DIGESTS, Change
 from pyplay.source.shapes import is_scope_name
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.ledger.resources.declarations import DesiredResources
     from pyplay.ledger.resources.model import Resource
+    from pyplay.source.shapes import ModuleOptions, ResultView
 
 _IMPLIED_KINDS = ("path", "group")  # any module may affect these, such as a new user's home and group
 
 
-def check_consistent(resources: Sequence[Resource], result: Mapping[str, Any], endpoint: str) -> None:
+def check_consistent(resources: Sequence[Resource], result: ResultView, endpoint: str) -> None:
     """Raise BadEntryError unless `resources` agree with the module's `result` and belong to the call's `endpoint`."""
     for resource in resources:
         if resource.changes and not result.get("changed") and not result.get("failed"):
@@ -58,7 +59,7 @@ def check_declared(resources: Sequence[Resource], desired: DesiredResources) -> 
             raise BadEntryError("one of them is not named by the task")
 
 
-def check_unaltered(resources: Sequence[Resource], args: Mapping[str, Any]) -> None:
+def check_unaltered(resources: Sequence[Resource], args: ModuleOptions) -> None:
     """Raise BadEntryError if an attribute's new value differs from the option of the same name."""
     for resource in resources:
         for name, value in (resource.after or {}).items() if resource.changes and not resource.implied else ():

@@ -18,6 +18,8 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.source.shapes import ModuleOptions
+
 SHAPE = (
     "{scope: NAME, read: MODULE, read_args: {OPTION: '{ids}'}, found: PATH, id: PATH}; the other keys are name, "
     "result, removed, count, purge and ignore (strings), connection, selectors, untracked and inert (lists), and "
@@ -31,7 +33,7 @@ class ById:
 
     scope: str
     read: str
-    read_args: Mapping[str, Any]
+    read_args: ModuleOptions
     found: str
     id: str
     name: str = "name"
@@ -50,37 +52,37 @@ class ById:
     needs: Mapping[str, str] = field(default_factory=dict[str, str])
     place: Mapping[str, str] = field(default_factory=dict[str, str])
 
-    def name_in(self, args: Mapping[str, Any]) -> str:
+    def name_in(self, args: ModuleOptions) -> str:
         """Return the name that a call gives its resource, or ""."""
         return ",".join(texts_at(args, self.name))
 
-    def search_terms(self, args: Mapping[str, Any]) -> list[list[str]]:
+    def search_terms(self, args: ModuleOptions) -> list[list[str]]:
         """Return the values by which the module would search. Calls that agree on them mean the same resource."""
         return [texts_at(args, option) for option in (self.name, *self.fixed)]
 
-    def can_become(self, description: Any, args: Mapping[str, Any]) -> bool:
+    def can_become(self, description: Any, args: ModuleOptions) -> bool:
         """Whether the described resource has the values that `args` ask for and that no update can change."""
         pairs = ((texts_at(args, option), texts_at(description, path)) for option, path in self.fixed.items())
         return all(not wanted or set(actual) <= set(wanted) for wanted, actual in pairs)
 
-    def reading(self, args: Mapping[str, Any], ids: Sequence[str]) -> dict[str, Any]:
+    def reading(self, args: ModuleOptions, ids: Sequence[str]) -> dict[str, Any]:
         """Return the arguments with which the `read` module describes `ids`."""
         return self.connecting(args) | _filled(self.read_args, ids)
 
-    def connecting(self, args: Mapping[str, Any]) -> dict[str, Any]:
+    def connecting(self, args: ModuleOptions) -> dict[str, Any]:
         """Return those of `args` that say which account and region a module calls."""
         return {name: args[name] for name in self.connection if name in args}
 
-    def selecting(self, args: Mapping[str, Any], ids: Sequence[str]) -> dict[str, Any]:
+    def selecting(self, args: ModuleOptions, ids: Sequence[str]) -> dict[str, Any]:
         """Return `args`, changed so that the module acts on `ids` instead of searching."""
         return {**args, **(_filled(self.select, ids) if ids else {})}
 
-    def is_predictable(self, args: Mapping[str, Any]) -> bool:
+    def is_predictable(self, args: ModuleOptions) -> bool:
         """Whether the fields show everything that a call with `args` can change."""
         shown = "|".join((self.name, self.purge, *self.fields, *self.connection, *self.inert)).split("|")
         return all(name in shown or value is None for name, value in args.items())
 
-    def wanted(self, args: Mapping[str, Any]) -> dict[str, Any]:
+    def wanted(self, args: ModuleOptions) -> dict[str, Any]:
         """Return the attributes that `args` ask for."""
         return {
             _attribute_name(option): self._shown(value, is_flag="=" in path)
@@ -88,7 +90,7 @@ class ById:
             if (value := value_at(args, option)) is not None
         }
 
-    def actual(self, description: Any, args: Mapping[str, Any]) -> dict[str, Any]:
+    def actual(self, description: Any, args: ModuleOptions) -> dict[str, Any]:
         """Return the values that the described resource has for the attributes that `args` ask for."""
         attributes: dict[str, Any] = {}
         keeps_others = read_boolean(args.get(self.purge)) is False

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Origin
+    from pyplay.source.shapes import JsonObject, ModuleOptions
 
 FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"
@@ -78,17 +79,17 @@ class Declaration:
     undo: Any = None
     by_id: Any = None
 
-    def tracks_ids(self, args: Mapping[str, Any]) -> bool:
+    def tracks_ids(self, args: ModuleOptions) -> bool:
         """Whether a call with `args` manages resources that have ids (see `cloud.py`)."""
         if not self.by_id or has_any_value(args, self.actions):
             return False
         return not any(args.get(option) for option in self.by_id.get("untracked", ()))
 
-    def cloud_scope(self, args: Mapping[str, Any]) -> str:
+    def cloud_scope(self, args: ModuleOptions) -> str:
         """Return the scope in which the ids of a call are unique."""
         return ":".join(filter(None, (self.by_id["scope"], *(_option_text(args, option) for option in self.endpoint))))
 
-    def desired_resources(self, args: Mapping[str, Any]) -> DesiredResources | None:
+    def desired_resources(self, args: ModuleOptions) -> DesiredResources | None:
         """Return the resources that a call with `args` manages, or None if it only performs an action."""
         file, (endpoint, instance) = _option_text(args, self.file), self._scope(args)
         common = [_option_text(args, option) for option in self.identity]
@@ -111,7 +112,7 @@ class Declaration:
             paths=[value for name, value in args.items() if name.endswith(("path", "src", "file")) and _is_path(value)],
         )
 
-    def _scope(self, args: Mapping[str, Any]) -> tuple[str, str]:
+    def _scope(self, args: ModuleOptions) -> tuple[str, str]:
         """Return the endpoint (the remote server that holds the resource), and a suffix for the resource's name.
 
         For a remote server, the suffix is empty. For a server on the host itself, the endpoint is empty instead. The
@@ -154,7 +155,7 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
     return by_module
 
 
-def _declarations(document: Mapping[str, Any]) -> dict[str, Declaration]:
+def _declarations(document: JsonObject) -> dict[str, Declaration]:
     tables: Any = document[TOP_KEY] or {}
     if not is_map(tables):
         raise _error(
@@ -193,7 +194,7 @@ def _spellings(option: str) -> list[str]:
     return option.partition("=")[0].split("|")
 
 
-def _option_text(args: Mapping[str, Any], option: str) -> str:
+def _option_text(args: ModuleOptions, option: str) -> str:
     value = next((args[name] for name in _spellings(option) if args.get(name) is not None), option.partition("=")[2])
     return ",".join(map(_normalize, value)) if is_list(value) else _normalize(value)
 
@@ -203,7 +204,7 @@ def _normalize(value: Any) -> str:
     return {"True": "true", "yes": "true", "False": "false", "no": "false"}.get(text, text)
 
 
-def has_any_value(args: Mapping[str, Any], values: Mapping[str, Sequence[Any]]) -> bool:
+def has_any_value(args: ModuleOptions, values: Mapping[str, Sequence[Any]]) -> bool:
     """Whether any option in `args` has one of the `values` that are listed for it. An unset option is empty."""
     return any(_option_text(args, option) in map(_normalize, listed) for option, listed in values.items())
 

@@ -30,10 +30,11 @@ from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import Result
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.item_run import HaltError, ItemOutcome
 from pyplay.tasks.lookahead.guard import refuse_ahead
-from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, Result, RunAction, RunAttempts, SendCall
+from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, RunAction, RunAttempts, SendCall
 from pyplay.variables.versions import ABSENT, VERSIONS
 
 if TYPE_CHECKING:
@@ -44,6 +45,7 @@ if TYPE_CHECKING:
     from pyplay.planning.apply.exemption import PlanExemption
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.approvals import Approvals
+    from pyplay.source.shapes import ModuleOptions, Result
 
 _CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for the disk
 
@@ -219,7 +221,7 @@ class AppliedItem:
         remote = self._item.context.remote(replace(self._recorder.probe_request(), diff=call.diff))
         return await action_of(call.task.resolved_action)(replace(call, check_mode=True, remote=remote))
 
-    def _find_planned_step(self, args: Mapping[str, Any]) -> Step | None:
+    def _find_planned_step(self, args: ModuleOptions) -> Step | None:
         """Return the item's planned step, or None if the item may run without one.
 
         Raises HaltError if the plan does not allow the item.
@@ -357,7 +359,7 @@ class AppliedItem:
             return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
         return inventories
 
-    def _is_expected_unchanged(self, planned: Call, args: Mapping[str, Any]) -> bool:
+    def _is_expected_unchanged(self, planned: Call, args: ModuleOptions) -> bool:
         """Whether the host may just confirm the plan for this call, instead of listing its resources.
 
         That requires a settled step that changes nothing and has only this call. The call must have exactly the planned
@@ -387,7 +389,7 @@ class AppliedItem:
         return lines + (self._owner.causes() if not self._settled or has_same_state(planned, finding.resources) else [])
 
 
-def _call_key(module: str, args: Mapping[str, Any]) -> tuple[str, str]:
+def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:
     """Return a key that distinguishes the calls of one item: copying a tree makes one call per path."""
     family = "copy" if module == "file" else module  # `ignore_changes` may turn a copy call into a file call
     return family, str(args.get("dest") or args.get("path") or "")

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.model.approvals import Approvals
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.source.shapes import Result
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
     from pyplay.variables.store import Store
@@ -158,7 +159,7 @@ class AppliedTask(TaskHooks):
                 if (fresh[name], planned[name]) != (value, value):
                     yield Versions("set_facts", name, value, fresh[name], planned[name], whole.reads)
 
-    def _projected(self, result: dict[str, Any], *, looped: bool) -> dict[str, Any]:
+    def _projected(self, result: Result, *, looped: bool) -> dict[str, Any]:
         """Return the variables that the task's `register` mapping derives from `result`."""
         value = {"result": result["results"][-1] if looped else result, "polymorphic_result": result}
         variables = {**self._run.loop_state.overlay, TASK: value | ({"loop_result": result} if looped else {})}

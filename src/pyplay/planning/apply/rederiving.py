@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.planning.apply.rereads import ChangedRead, ReadTrail
     from pyplay.planning.model.approvals import Approvals
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions, Variables
     from pyplay.tasks.module_defaults import ModuleNames
     from pyplay.templating.templar import Templar
 
@@ -55,10 +56,10 @@ class _Missing(Enum):
 class _Item(NamedTuple):
     """What was derived for one loop item. `args` is empty if the item is skipped, or if they are compared later."""
 
-    variables: Mapping[str, Any]
+    variables: Variables
     false_condition: FalseCondition | _Missing | None
     delegate: str | _Missing | None
-    args: Mapping[str, Any]
+    args: ModuleOptions
     continues: bool | _Missing
 
 
@@ -90,7 +91,7 @@ class Rederivation:
         self._fresh_items: Sequence[Mapping[str, Any]] = ()
         self._set_facts: dict[View, dict[str, Any]] = {}
 
-    def fresh_variables(self, position: int) -> Mapping[str, Any]:
+    def fresh_variables(self, position: int) -> Variables:
         """Return the variables that the conditions of the loop item at `position` see in place of its own."""
         return FreshVariables(self._fresh_items[position]) if 0 <= position < len(self._fresh_items) else {}
 
@@ -169,7 +170,7 @@ class Rederivation:
                 set_so_far.update(derived[-1].args)
         return derived
 
-    def _derive_item(self, view: View, position: int, templar: Templar, variables: Mapping[str, Any]) -> _Item:
+    def _derive_item(self, view: View, position: int, templar: Templar, variables: Variables) -> _Item:
         task, control = self._task, self._task.loop_control
         if fresh := self.fresh_variables(position):
             templar = templar.with_vars(fresh)

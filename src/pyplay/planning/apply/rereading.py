@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import Result, ResultView
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,13 +48,13 @@ class Reread:
     def _changed(self, variable: str, planned: Any, stored: Any, fresh: Any) -> ChangedRead:
         return self.read._replace(variable=variable, differences=differences_of(planned, stored, fresh, self.mask))
 
-    def replacing(self, registered: Mapping[str, Any], result: Mapping[str, Any]) -> dict[str, Any]:
+    def replacing(self, registered: Mapping[str, Any], result: ResultView) -> dict[str, Any]:
         """Return `registered`, which may also hold loop variables, with `result` in place of the stored result."""
         others = {key: value for key, value in registered.items() if key not in self.stored}
         return without_internal_keys({**result, **others})
 
 
-def _facts_in(result: Mapping[str, Any]) -> Mapping[str, Any]:
+def _facts_in(result: ResultView) -> Mapping[str, Any]:
     facts = result.get("ansible_facts")
     return facts if is_map(facts) else {}
 
@@ -95,7 +96,7 @@ def registered_versions(name: str, stored: dict[str, Any], rereads: Mapping[int,
         fresh, planned = only.replacing(stored, only.fresh), only.replacing(stored, only.planned)
         return Versions("set_facts", name, stored, fresh, planned, (only.of_result(name),))
 
-    def loop_result(result_of: Callable[[Reread], Mapping[str, Any]]) -> dict[str, Any]:
+    def loop_result(result_of: Callable[[Reread], Mapping[str, Any]]) -> Result:
         items = [
             rereads[position].replacing(item, result_of(rereads[position])) if position in rereads else item
             for position, item in enumerate(stored["results"])

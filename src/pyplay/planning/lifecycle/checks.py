@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.playbook.lifecycle.rules import Check
+    from pyplay.source.shapes import Result
     from pyplay.templating.templar import Templar
 
 _MAX_SHOWN_LENGTH = 200  # longer strings are shown only by their length
@@ -50,7 +51,7 @@ def run_checks(templar: Templar, checks: Sequence[Check], kind: str) -> CheckRes
     return CheckResults(tuple(results))
 
 
-def _failure(templar: Templar, check: Check, kind: str) -> dict[str, Any]:
+def _failure(templar: Templar, check: Check, kind: str) -> Result:
     message = templar.resolve(check.error_message)
     operands = ", ".join(_operands(templar, check.condition))
     explanation = message.text if isinstance(message, Unknown) else str(message)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from pyplay.planning.lifecycle.plain_mode import PlainMode
 from pyplay.planning.record.claiming import may_destroy, may_manage
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.parts import RemoteCall, Result, SendCall, intercepted
+from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.planning.lifecycle.ledger_guard import LedgerGuard
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import Result
     from pyplay.tasks.context import RemoteRequest, TaskContext
 
 

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.templating.templar import Templar
 
 _FILE_OPTIONS = ("owner", "group", "mode", "attributes", "seuser", "serole", "setype", "selevel")
@@ -82,7 +83,7 @@ def covers(ignored: Sequence[str], resources: Sequence[Resource]) -> bool:
 
 
 def call_without(
-    ignored: Sequence[str], module: str, args: Mapping[str, Any], resource: Resource, applied: Mapping[str, Any] | None
+    ignored: Sequence[str], module: str, args: ModuleOptions, resource: Resource, applied: Mapping[str, Any] | None
 ) -> tuple[str, dict[str, Any]]:
     """Return the module and arguments that update `resource` in everything but the `ignored` options.
 
@@ -111,7 +112,7 @@ def call_without(
     return module, new_args
 
 
-def as_applied(ignored: Sequence[str], args: Mapping[str, Any], applied: Mapping[str, Any] | None) -> dict[str, Any]:
+def as_applied(ignored: Sequence[str], args: ModuleOptions, applied: Mapping[str, Any] | None) -> dict[str, Any]:
     """Return the `args` to record for a skipped call: ignored options keep their last applied values."""
     new_args = copy.deepcopy(dict(args))
     for entry in ignored if applied is not None else ():

@@ -42,7 +42,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.tasks.parts import ItemParts, RemoteCall, Result, RunAttempts, RunItem, SendCall
+    from pyplay.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
 
 
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
@@ -53,7 +54,7 @@ _EVENTS = {"create": _CREATING_CHANGES, "update": (Change.UPDATE,), "destroy": (
 class _StopError(Exception):
     """A check or a triggered action failed. `result` becomes the item's result."""
 
-    def __init__(self, result: dict[str, Any]) -> None:
+    def __init__(self, result: Result) -> None:
         self.result = result
         super().__init__(result.get("msg"))
 
@@ -136,7 +137,7 @@ class ItemRules:
             )
         return await proceed(attempts)
 
-    async def _after_success(self, result: dict[str, Any]) -> None:
+    async def _after_success(self, result: Result) -> None:
         """Record the item's destroy actions, check its postconditions, and run its `after_*` actions."""
         if not self._events and self._predictor is not None:
             self._events = self._predictor.unknown_events(None)
@@ -162,7 +163,7 @@ class ItemRules:
         )
         return created or self.is_renewed
 
-    async def _record_actions(self, self_vars: Mapping[str, Any]) -> None:
+    async def _record_actions(self, self_vars: Variables) -> None:
         request = replace(
             self._recorder.probe_request(),
             templar=self._item.templar().with_vars(self_vars),
@@ -172,7 +173,7 @@ class ItemRules:
             if actions := await render_destroy_actions(self._item.context, request):
                 self._recorder.rules[ON_DESTROY] = actions
 
-    async def _check(self, kind: str, variables: Mapping[str, Any]) -> None:
+    async def _check(self, kind: str, variables: Variables) -> None:
         if (checks := getattr(self._rules, kind)) and not (self._predictor and self._predictor.is_uncertain()):
             checked = await self._item.context.evaluator.run(
                 run_checks, self._item.templar().with_vars(variables), checks, kind
@@ -244,7 +245,7 @@ class ItemRules:
         blobs = call.options.get("blobs")
         return await examine(call.remote, call.name, call.args, Terms(identify=True), blobs=blobs, check_mode=True)
 
-    def _data(self, args: Mapping[str, Any]) -> Finding:
+    def _data(self, args: ModuleOptions) -> Finding:
         """Return the finding of `pyplay.builtin.data`, which calls no host.
 
         A plain run records nothing, so that the next apply still sees the change.
@@ -314,7 +315,7 @@ class ItemRules:
             return {"create": True}
         return {event: True for event, causes in _EVENTS.items() if changes.intersection(causes)}
 
-    async def _trigger(self, moment: str, self_vars: Mapping[str, Any]) -> None:
+    async def _trigger(self, moment: str, self_vars: Variables) -> None:
         """Run the actions that the item's events trigger. `moment` is "before" or "after"."""
         happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
         for trigger in self._rules.action_trigger if happening else ():

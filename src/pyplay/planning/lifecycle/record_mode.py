@@ -21,7 +21,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.lookahead.pipelines import CallPosition
-from pyplay.tasks.parts import ItemParts, RemoteCall, Result, SendCall
+from pyplay.tasks.parts import ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
 
 with late_modules("pyplay.planning.record.examine", "pyplay.planning.record.recording"):
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.source.shapes import Result
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
 

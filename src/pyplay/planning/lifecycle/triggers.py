@@ -12,10 +12,10 @@ from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.conditions import any_of
 from pyplay.planning.record.protecting import check_unprotected
 from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger
-from pyplay.source.shapes import is_list
+from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.tasks.parts import RemoteCall, Result, SendCall, intercepted
+from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.recording import ItemRecorder
     from pyplay.playbook.model import Play, Task
+    from pyplay.source.shapes import Result, Variables
     from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
     from pyplay.tasks.task_run import RunnableTask
     from pyplay.templating.templar import Templar
@@ -48,7 +49,7 @@ def on_failure(templar: Templar, trigger: Trigger) -> str:
 
 
 async def run_action(
-    task_run: TaskRunFactory, recorder: ItemRecorder, trigger: Trigger, action: Task, variables: Mapping[str, Any]
+    task_run: TaskRunFactory, recorder: ItemRecorder, trigger: Trigger, action: Task, variables: Variables
 ) -> TaskResult:
     """Run one action of the item of `recorder`, with the additional `variables`."""
     context, ledger_view = recorder.item.context, recorder.ledger_view

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.model.snapshot import Snapshot
     from pyplay.planning.model.steps import Plan
+    from pyplay.source.shapes import JsonObject
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -26,7 +27,7 @@ class Proposal:
     """
 
     plan: Plan
-    document: Mapping[str, Any]
+    document: JsonObject
     options: Mapping[str, Any]
     snapshot: Snapshot
     fingerprint: str = ""

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.replacements import Replacement
+    from pyplay.source.shapes import ModuleOptions, ResultView
 
 WHOLE_TASK = -1
 """The `item` of a step that represents a whole loop whose items are unknown."""
@@ -45,7 +46,7 @@ class Call:
     """One call of a module: the arguments as they were sent, and what the host reported."""
 
     module: str
-    args: Mapping[str, Any]
+    args: ModuleOptions
     changed: bool = False
     resources: tuple[Resource, ...] = ()
     failed: bool = False
@@ -108,7 +109,7 @@ class Step:
     place: str = ""
     action: str = ""
     scope: str = ""
-    arguments: Mapping[str, Any] | None = None
+    arguments: ModuleOptions | None = None
     calls: tuple[Call, ...] = ()
     probes: tuple[Call, ...] = ()
     preview: tuple[Resource, ...] = ()
@@ -132,7 +133,7 @@ class Step:
     detached: bool = False
     route: Mapping[str, Any] = field(default_factory=dict[str, Any])
     secret: bool = False
-    result: Mapping[str, Any] | None = None
+    result: ResultView | None = None
     unexpected_facts: tuple[str, ...] = ()
     notify: tuple[str, ...] = ()
 

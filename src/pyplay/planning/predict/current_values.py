@@ -22,6 +22,7 @@ from pyplay.templating.unknowns.value import unknown_in
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
+    from pyplay.source.shapes import Variables
     from pyplay.tasks.item_run import ItemRun
     from pyplay.templating.templar import Templar
 
@@ -59,7 +60,7 @@ class CurrentValues:
                 {"results": results, "changed": changed} if looped else results[0]
             )
 
-    def set_facts(self, item: ItemRun, facts: Mapping[str, Any]) -> None:
+    def set_facts(self, item: ItemRun, facts: Variables) -> None:
         """Note the variables `facts`, which the `set_fact` of `item` sets."""
         current: Mapping[str, Any] = {}
         if self._values and unknown_in(facts) is not None and not has_loop(item.task):

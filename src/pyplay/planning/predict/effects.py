@@ -7,7 +7,7 @@ consult the forecast, because the machine itself does not show those effects yet
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, Effect
@@ -17,10 +17,9 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +38,7 @@ class Effects:
         """Add flags to the forecast of `machine`. `marks` are constants from `model.forecast`, such as OPAQUE."""
         self.journal.add(machine, Effect(task=self.task.label, marks=marks))
 
-    def add_planned(self, step: Step, args: Mapping[str, Any]) -> None:
+    def add_planned(self, step: Step, args: ModuleOptions) -> None:
         """Add the predicted effects of `step`. If they are not known, add its worst-case effect."""
         managed = [resource for resource in step.resources if resource.change is not Change.READ]
         changing = tuple(resource for resource in managed if resource.changes or not step.settled)
@@ -56,7 +55,7 @@ class Effects:
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
             self.add_possible(args)
 
-    def add_possible(self, args: Mapping[str, Any]) -> None:
+    def add_possible(self, args: ModuleOptions) -> None:
         """Add the worst-case effect that the task may have when it runs with the arguments `args`."""
         builtin = traits_of(self.task.resolved_action).name
         if builtin == "fetch":

@@ -16,6 +16,8 @@ from pyplay.templating.unknowns.value import Unknown
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.source.shapes import Variables
+
 _STABLE = (
     "architecture", "bios_", "board_", "chassis_", "date_time", "discovered_interpreter", "distribution", "effective_",
     "env", "form_factor", "gather_subset", "machine", "module_setup", "os_family", "pkg_mgr", "processor", "product_",
@@ -36,7 +38,7 @@ _ALTERED_BY_PATH = {
 }
 
 
-def predicted_facts(facts: Mapping[str, Any], forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
+def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
     """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
     by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
     causes = [(forecast.changes_kind(kind), names) for kind, names in _ALTERED_BY_KIND.items()]

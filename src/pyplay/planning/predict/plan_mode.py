@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ResultView, Variables
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
     from pyplay.tasks.loops import Loop
@@ -213,7 +214,7 @@ class _PlannedTask(TaskHooks):
         plain = {**outcome.without_internal_keys(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
         return replace(finished, register=None, register_vars=register_vars, result=plain)
 
-    def _predicted_loop_result(self, result: Mapping[str, Any]) -> Any:
+    def _predicted_loop_result(self, result: ResultView) -> Any:
         """Return the loop result that later tasks see if the result of an item is unknown."""
         items = [
             _with_item(ended.result[PREDICTED_RESULT_KEY], item_vars)
@@ -234,6 +235,6 @@ class _PlannedTask(TaskHooks):
         return {**outcome.without_internal_keys(result), **states, "results": items}
 
 
-def _with_item(predicted: Unknown, item_vars: Mapping[str, Any]) -> Unknown:
+def _with_item(predicted: Unknown, item_vars: Variables) -> Unknown:
     members = predicted.members or dict.fromkeys(("changed", "failed", "skipped", "skip_reason"), predicted.derived())
     return predicted.derived(members={**members, **item_vars})

@@ -10,12 +10,14 @@ from pyplay.contract.uncertainty import Uncertainty
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.record.conditions import evaluate_conditions
-from pyplay.tasks.parts import Conditions, Result
+from pyplay.source.shapes import Result
+from pyplay.tasks.parts import Conditions
 from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
+    from pyplay.source.shapes import Result, ResultView
     from pyplay.tasks.keywords import FalseCondition
     from pyplay.templating.templar import Templar
 
@@ -59,7 +61,7 @@ class PlannedConditions(Conditions):
                 return True
         return False
 
-    def prediction(self, result: Mapping[str, Any]) -> Unknown | None:
+    def prediction(self, result: ResultView) -> Unknown | None:
         """Return what templates see in place of `result`, if it is not fully known."""
         return result.get(PREDICTED_RESULT_KEY)
 

@@ -55,7 +55,7 @@ from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.recording import contacts_host, uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup, without_blocking
-from pyplay.source.shapes import is_map
+from pyplay.source.shapes import Result, is_map
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.arguments import render_arguments
@@ -63,7 +63,7 @@ from pyplay.tasks.facts import facts_as_variables
 from pyplay.tasks.item_run import INCLUDES, ItemOutcome
 from pyplay.tasks.keywords import lenient_flag, notifications_of
 from pyplay.tasks.lookahead.guard import refuse_ahead
-from pyplay.tasks.parts import ItemParts, Result, RunAction, RunAttempts, RunItem
+from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
 from pyplay.templating.syntax import is_template
@@ -77,6 +77,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.source.shapes import ModuleOptions, Result
 
 
 class PlannedItem:
@@ -235,7 +236,7 @@ class PlannedItem:
             self._planned = replace(self._planned, open_ended=True)
         return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: unknown.derived(defined=self._reached)}
 
-    def _mark_unseen(self, args: Mapping[str, Any]) -> None:
+    def _mark_unseen(self, args: ModuleOptions) -> None:
         """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read."""
         task = self._item.task
         if contacts_host(task) and not (
@@ -328,11 +329,11 @@ class PlannedItem:
 
     # -- the step and its effects --------------------------------------------------------------------------------
 
-    def _conclude(self, args: Mapping[str, Any], answer: Result, judgement: Judgement) -> Result:
+    def _conclude(self, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
         conclude = partial(self._conclude_probe, args, answer)
         return self._lifecycle.conclude(conclude, answer, judgement) if self._lifecycle else conclude(judgement)
 
-    def _conclude_probe(self, args: Mapping[str, Any], answer: Result, judgement: Judgement) -> Result:
+    def _conclude_probe(self, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
         """Create the item's step from the probe's `answer`, record its effects, and return the item's result."""
         refuse_ahead()  # effects must be recorded in item order
         verdict, cause = judgement.verdict, judgement.cause
@@ -392,7 +393,7 @@ class PlannedItem:
             answer = SKIPPED_COMMAND
         return {CURRENT_RESULT_KEY: answer} if self._item.task.register else {}
 
-    def _conclude_read(self, args: Mapping[str, Any], answer: dict[str, Any], cause: str) -> dict[str, Any]:
+    def _conclude_read(self, args: ModuleOptions, answer: dict[str, Any], cause: str) -> dict[str, Any]:
         """Create the step of an item that only reads. `cause` names an earlier task that may change what it reads."""
         facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
         if traits_of(self._item.task.resolved_action).shown == "facts" and facts:
@@ -420,7 +421,7 @@ class PlannedItem:
             self._planned = replace(self._planned, settled=False, reason=reason, answer=None)
         return {"changed": False, "failed": False, PREDICTED_RESULT_KEY: self._shape.unknown(reason, changed=None)}
 
-    def _evaluate_predicted(self, result: dict[str, Any]) -> dict[str, Any]:
+    def _evaluate_predicted(self, result: Result) -> dict[str, Any]:
         """Evaluate `changed_when` and `failed_when` on a partly unknown result."""
         task, predicted = self._item.task, result[PREDICTED_RESULT_KEY]
         if task.changed_when or task.failed_when:

@@ -28,7 +28,8 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.planning.predict.probes import Judgement
     from pyplay.planning.record.examine import Finding
-    from pyplay.tasks.parts import ItemParts, Result, RunAttempts
+    from pyplay.source.shapes import Result
+    from pyplay.tasks.parts import ItemParts, RunAttempts
 
 
 class PlannedLifecycle:

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
 
 PREDICTED_RESULT_KEY = "_ansible_foreseen"
 """The result key that holds the `Unknown` which later tasks see instead of the result."""
@@ -49,7 +50,7 @@ class ResultShape:
         keys = traits.result_keys(self.task) if self._is_command or not self.survives else ()
         return value.derived(members={**dict.fromkeys(keys, value), **known, **states})
 
-    def after(self, step: Step, args: Mapping[str, Any], answer: Mapping[str, Any], *, could_run: bool) -> Unknown:
+    def after(self, step: Step, args: ModuleOptions, answer: Mapping[str, Any], *, could_run: bool) -> Unknown:
         """Return the predicted result of `step`.
 
         `answer` is the module's result in check mode. A value in it counts as known only if it repeats one of `args`,

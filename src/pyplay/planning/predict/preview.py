@@ -16,8 +16,9 @@ from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
+from pyplay.source.shapes import Result
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.parts import RemoteCall, Result, SendCall, intercepted
+from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions, Result
 
 # Without these options, a task still changes the same files in the same places.
 _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")
@@ -37,14 +39,14 @@ def may_have_preview(task: Task) -> bool:
     return row.may_manage and not (row.fence or row.name in _WITHOUT_PREVIEW)
 
 
-def reaches_further(task: Task, args: Mapping[str, Any]) -> bool:
+def reaches_further(task: Task, args: ModuleOptions) -> bool:
     """Whether a preview of `task` would run third-party code, or ask a server."""
     row = traits_of(task.resolved_action)
     names_url = not (row.exact_check or row.whole_file) and "://" in str(args)
     return row.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION) or row.moving_source or names_url
 
 
-def previewed_arguments(task: Task, args: Mapping[str, Any]) -> dict[str, Any]:
+def previewed_arguments(task: Task, args: ModuleOptions) -> dict[str, Any]:
     """Return the arguments with which to preview `task`, or {} if `args` allow no preview."""
     row = traits_of(task.resolved_action)
     known = {name: value for name, value in args.items() if name not in _OPTIONAL or unknown_in(value) is None}

@@ -32,9 +32,10 @@ from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.recording import ItemRecorder, uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.prefixes import short_name
+from pyplay.source.shapes import Result
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.keywords import flag
-from pyplay.tasks.parts import ActionOptions, RemoteCall, Result, SendCall
+from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 
 if TYPE_CHECKING:
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.templating.templar import Templar
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
@@ -116,7 +118,7 @@ class ItemProbe:
             and not self.forecast.task_with_mark(UNSEEN)
         )
 
-    def _resources_from_ledger(self, args: Mapping[str, Any], call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
+    def _resources_from_ledger(self, args: ModuleOptions, call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
         ledger_view = self.recorder.ledger_view
         if (
@@ -134,7 +136,7 @@ class ItemProbe:
         resources = ledger_view.recorded_resources(self.machine(), claimant, to_stored(args))
         return () if any(map(self.forecast.disturbs, resources)) else resources
 
-    def _predicted_paths(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
+    def _predicted_paths(self, args: ModuleOptions, reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
         """Return the predicted state of the paths in `args`, and of the paths of the resources in `reached`.
 
         `reached` holds the resources that a previous probe reported.
@@ -254,7 +256,7 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
     return await put_content(call, args, text, name=name, source=""), content
 
 
-def is_reading_command(task: Task, args: Mapping[str, Any]) -> bool:
+def is_reading_command(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command that says that it changes nothing, and whose command line confirms that."""
     return (
         traits.never_changed(task)

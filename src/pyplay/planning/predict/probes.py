@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +39,7 @@ class Judgement:
 
 def judge(
     task: Task,
-    args: Mapping[str, Any],
+    args: ModuleOptions,
     answer: Mapping[str, Any],
     resources: Sequence[Resource],
     forecast: Forecast,

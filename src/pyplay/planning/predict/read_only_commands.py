@@ -9,12 +9,14 @@ from __future__ import annotations
 import posixpath
 import re
 import shlex
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
+
+    from pyplay.source.shapes import ModuleOptions
 
 _READERS = frozenset({
     "[", "basename", "cat", "cut", "dirname", "dpkg-query", "egrep", "getent", "grep", "head", "id", "md5sum",
@@ -37,7 +39,7 @@ _TOKEN = re.compile(
 )
 
 
-def only_reads(action: str, args: Mapping[str, Any]) -> bool:
+def only_reads(action: str, args: ModuleOptions) -> bool:
     """Whether the built-in `action` certainly changes nothing when it is called with the rendered `args`."""
     if args.keys() - _OPTIONS - {"executable"} or args.get("executable") not in _SHELLS:
         return False

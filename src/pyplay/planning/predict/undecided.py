@@ -7,7 +7,7 @@ run no lookup that may have side effects.
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.copy import put_content
@@ -18,22 +18,22 @@ from pyplay.planning.model.steps import Call
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import Result
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.parts import RemoteCall, Result, SendCall, intercepted
+from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.actions.base import ActionCall
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions, Result
 
 _WRITERS = ("assemble", "copy", "template")
 _EDITORS = ("blockinfile", "file", "lineinfile", "replace")
 _LEFT_OUT = ("owner", "group", "validate")  # an earlier task may create the account; a validator is a program
 
 
-def can_observe(task: Task, args: Mapping[str, Any]) -> bool:
+def can_observe(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` only manages files, and `args` say which."""
     is_known = bool(args) and unknown_in({**args, "content": None}) is None
     return is_known and traits_of(task.resolved_action).name in (*_WRITERS, *_EDITORS)

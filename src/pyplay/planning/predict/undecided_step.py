@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, cast
 
 from pyplay.actions.base import ActionCall
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
@@ -17,11 +17,10 @@ from pyplay.source.booleans import may_be_true, read_boolean
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.planning.model.steps import Step
     from pyplay.planning.predict.current_values import CurrentValues
     from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.remote import TaskRemote
     from pyplay.templating.templar import Templar
 
@@ -78,7 +77,7 @@ async def _with_preview(step: Step, probe: ItemProbe, current: CurrentValues, *,
     return step
 
 
-def _call(probe: ItemProbe, templar: Templar, args: Mapping[str, Any], *, diff: bool) -> ActionCall:
+def _call(probe: ItemProbe, templar: Templar, args: ModuleOptions, *, diff: bool) -> ActionCall:
     """Return a check-mode call of the item's action. Raises BlockingLookup if its connection needs a lookup."""
     item = probe.recorder.item
     context = item.context

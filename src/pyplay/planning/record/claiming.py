@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.parts import RemoteCall
 
@@ -34,7 +35,7 @@ def may_manage(action: str) -> bool:
     return traits_of(action).may_manage
 
 
-def may_destroy(args: Mapping[str, Any]) -> bool:
+def may_destroy(args: ModuleOptions) -> bool:
     """Whether a call with these arguments may remove a resource, or put a link in its place."""
     state = args.get("state")
     return state in ABSENT_STATES or (state == "link" and bool(args.get("force")))

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call
     from pyplay.planning.record.finding import Finding
+    from pyplay.source.shapes import ModuleOptions
 
 _MAX_COUNT = 1000  # the most new resources that a plan lists for one call
 
@@ -34,7 +35,7 @@ _MAX_COUNT = 1000  # the most new resources that a plan lists for one call
 class Send(Protocol):
     """Makes one module call. Only the `real` one has the task's options; any other is made in check mode."""
 
-    def __call__(self, name: str, args: Mapping[str, Any], *, real: bool = False) -> Awaitable[Finding]:
+    def __call__(self, name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         """Return the call's outcome."""
         ...
 
@@ -47,7 +48,7 @@ class _ProbeError(Exception):
 class CloudCall:
     """One call of `module`. `args` may hold `IDS` or `CANDIDATES`."""
 
-    def __init__(self, send: Send, module: str, declaration: Declaration, args: Mapping[str, Any]) -> None:
+    def __init__(self, send: Send, module: str, declaration: Declaration, args: ModuleOptions) -> None:
         self._send, self._module, self._kind = send, module, declaration.kind
         self._table = ById(**declaration.by_id)
         self._args = {name: value for name, value in args.items() if name not in (IDS, CANDIDATES)}
@@ -105,7 +106,7 @@ class CloudCall:
             finding.result["warnings"] = [*finding.result.get("warnings", ()), warning]
         return finding
 
-    async def _probe(self, module: str, args: Mapping[str, Any]) -> Finding:
+    async def _probe(self, module: str, args: ModuleOptions) -> Finding:
         finding = await self._send(module, args)
         if finding.result.get("failed") or finding.result.get("skipped"):
             raise _ProbeError(replace(finding, result={**finding.result, "failed": True, "skipped": False}))

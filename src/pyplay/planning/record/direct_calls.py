@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.source.shapes import Variables
 
 _GROUP = "visited_by_pyplay"
 
@@ -98,7 +99,7 @@ def _quiet_project(project: Project) -> tuple[Project, Console]:
     return direct_project, console
 
 
-def _add_host(project: Project, name: str, connection_vars: Mapping[str, Any]) -> str:
+def _add_host(project: Project, name: str, connection_vars: Variables) -> str:
     """Put a host into the group that is visited, and return its name in the inventory."""
     host = project.inventory.get_host(name) or project.inventory.add_host(name, variables=as_options(connection_vars))
     if not host.implicit:

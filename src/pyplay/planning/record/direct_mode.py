@@ -21,12 +21,12 @@ from pyplay.planning.model.removals import OWNER
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.machine_identity import dialled, machine_identity_of
 from pyplay.playbook.model import Task
-from pyplay.source.shapes import is_list
+from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Computed
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.gate import Gate
-from pyplay.tasks.parts import ItemParts, Result, RunAttempts
+from pyplay.tasks.parts import ItemParts, RunAttempts
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
 
 if TYPE_CHECKING:
@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall
+    from pyplay.source.shapes import Result, Variables
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
     from pyplay.tasks.remote import TaskRemote
@@ -80,7 +81,7 @@ class Connect(Protocol):
 DirectCall: TypeAlias = Callable[[Connect], Awaitable[Any]]
 
 
-def as_options(variables: Mapping[str, Any]) -> dict[str, Any]:
+def as_options(variables: Variables) -> dict[str, Any]:
     """Mark recorded connection variables as trusted, so that they are accepted as options. They are never rendered."""
     return {name: _as_option(value) for name, value in variables.items()}
 

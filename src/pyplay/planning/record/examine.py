@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.steps import Call
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.source.shapes import ModuleOptions, Result, ResultView
     from pyplay.tasks.remote import TaskRemote
 
 JOB_STATUS = "async_status"
@@ -75,7 +76,7 @@ class Terms:
     tracks_ids: bool = True
 
 
-async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **call_options: Any) -> Finding:
+async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
     """Call the module `name` with `terms`. Keyword arguments and exceptions are those of `Remote.module`."""
     if call_options.pop("identify", False):
         terms = replace(terms, identify=True)
@@ -85,7 +86,7 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
         return await _examine(remote, name, args, terms, **call_options)
     from pyplay.planning.record.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
-    def send(name: str, args: Mapping[str, Any], *, real: bool = False) -> Awaitable[Finding]:
+    def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         options: dict[str, Any] = call_options if real else {"check_mode": True}
         return _examine(remote, name, args, Terms(identify=terms.identify), **options)
 
@@ -97,26 +98,26 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
     )
 
 
-async def place_of(remote: Remote, name: str, args: Mapping[str, Any]) -> str | None:
+async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None:
     """Return `CloudCall.place` for a call of the module `name`, or None if its declaration knows no places."""
     declaration = None if traits_of(name).name else cast("TaskRemote", remote).declaration(name)
     if declaration is None or not declaration.by_id or not declaration.by_id.get("place"):
         return None
     from pyplay.planning.record.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
-    def send(name: str, args: Mapping[str, Any], *, real: bool = False) -> Awaitable[Finding]:
+    def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         return _examine(remote, name, args, Terms(), check_mode=not real)
 
     return await CloudCall(send, name, declaration, args).place()
 
 
-async def _examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **call_options: Any) -> Finding:
+async def _examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
     examiner = call_options["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **call_options)
     return examiner.finding(result, remote)
 
 
-def finding_in(remote: TaskRemote, name: str, args: Mapping[str, Any], result: dict[str, Any]) -> Finding:
+def finding_in(remote: TaskRemote, name: str, args: ModuleOptions, result: Result) -> Finding:
     """Remove the host's report from `result`, which the module `name` has just returned, and validate it."""
     examiner = _Examiner(args, Terms(identify=True))
     examiner.expect(remote.build(name))
@@ -126,7 +127,7 @@ def finding_in(remote: TaskRemote, name: str, args: Mapping[str, Any], result: d
 class _Examiner:
     """Prepares the module and the terms for one call, and validates the answer. Implements `remote.Examiner`."""
 
-    def __init__(self, args: Mapping[str, Any], terms: Terms) -> None:
+    def __init__(self, args: ModuleOptions, terms: Terms) -> None:
         self._args, self._terms = args, terms
         self._table: dict[str, Any] = {}
         self._builtin = ""  # the name of the module, if it is built in
@@ -184,7 +185,7 @@ class _Examiner:
             }
         return sent
 
-    def finding(self, result: dict[str, Any], remote: Remote) -> Finding:
+    def finding(self, result: Result, remote: Remote) -> Finding:
         """Extract the report from `result`, which `remote` has just returned. An invalid report fails the call."""
         contradicted = bool(result.pop(CONTRADICTED, False))
         report = result.pop(RESOURCES, [])
@@ -204,7 +205,7 @@ class _Examiner:
             result, resources, contradicted, self._secret_options, unsure, self._validate, machine, is_as_approved
         )
 
-    def _validate(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
+    def _validate(self, resources: tuple[Resource, ...], result: ResultView) -> tuple[Resource, ...]:
         """Return `resources` after checking that the module may report them. Raises BadEntryError if it may not."""
         if self._builtin == JOB_STATUS:
             job = self._terms.job

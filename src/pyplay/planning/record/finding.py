@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.ledger.resources.model import Resource
+    from pyplay.source.shapes import Result
 
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 
@@ -34,7 +35,7 @@ class Finding:
         ids: The ids of the cloud resources that the call manages, as far as they exist.
     """
 
-    result: dict[str, Any]
+    result: Result
     resources: tuple[Resource, ...] = ()
     contradicted: bool = False
     secret_options: tuple[str, ...] = ()

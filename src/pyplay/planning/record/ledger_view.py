@@ -47,6 +47,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.recorded_ids import RecordedIds
     from pyplay.planning.record.rule_records import Records
     from pyplay.playbook.model import Play
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.templating.secrets import SecretTexts
     from pyplay.templating.templar import Templar
 
@@ -154,7 +155,7 @@ class LedgerView:
         seen = self.planned_machines.get(machine)
         return seen.get("binding", "") if seen else bindings_of(self.record_of(machine))[-1]
 
-    def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> bool:
+    def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
         """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
         receipts = self._receipts.get(machine)
         if receipts is None:
@@ -224,9 +225,7 @@ class LedgerView:
         except LedgerError:  # treat everything as unrecorded; the controller reports the error
             return []
 
-    def recorded_resources(
-        self, machine: str, claimant: tuple[str, ...], args: Mapping[str, Any]
-    ) -> tuple[Resource, ...]:
+    def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """Return the recorded resources of a call, marked as unchanged, so that a plan need not ask the host.
 
         `claimant` is the tuple (stack, host, task address, item key). The result is empty unless both of these are

@@ -6,10 +6,8 @@ the host with a module.
 
 from __future__ import annotations
 
-from typing import Any
-
 from pyplay.ledger.machines import digest_of
-from pyplay.source.shapes import is_list
+from pyplay.source.shapes import Result, is_list
 
 EXAMINERS = "pyplay.remote.module_utils.examining."
 SURVEYS = "pyplay.remote.module_utils.resources."
@@ -30,7 +28,7 @@ CERTAIN = "_ansible_certain"
 """The key of a probe's result that holds the path of a value which the real call will return, too."""
 
 
-def take_marks(result: dict[str, Any]) -> dict[str, str]:
+def take_marks(result: Result) -> dict[str, str]:
     """Remove the machine id and host key from `result`, and return their digests.
 
     Only digests are kept, because machine-id(5) advises against storing the id itself.

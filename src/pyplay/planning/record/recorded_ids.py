@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.ledger.resources.cloud import ById, texts_at
 from pyplay.ledger.resources.declarations import has_any_value
@@ -11,11 +11,10 @@ from pyplay.planning.record.protocol import IDS
 from pyplay.tasks.lookahead.guard import refuse_ahead
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim
     from pyplay.ledger.resources.declarations import Declaration
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.item_run import ItemRun
 
 _POSITION = re.compile(r"#\d+")  # in an address, it tells tasks of the same name apart
@@ -24,7 +23,7 @@ _POSITION = re.compile(r"#\d+")  # in an address, it tells tasks of the same nam
 class _Record(NamedTuple):
     id: str
     claim: Claim
-    args: Mapping[str, Any] | None
+    args: ModuleOptions | None
 
 
 class RecordedIds:
@@ -36,7 +35,7 @@ class RecordedIds:
         self._names: dict[tuple[str, str], str] = {}  # the name that this run gives each resource, by host and id
 
     def candidates(
-        self, declaration: Declaration, args: Mapping[str, Any], item: ItemRun, key: str
+        self, declaration: Declaration, args: ModuleOptions, item: ItemRun, key: str
     ) -> dict[str, list[str]]:
         """Return the value of `CANDIDATES` for a call by `item`, whose `Claimant.key` is `key`.
 

@@ -33,7 +33,7 @@ from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.keywords import notifications_of
-from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, Result, SendCall
+from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, TaskHooks, TaskRun
 from pyplay.templating.syntax import is_template
 
@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import TaskResult
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.source.shapes import Result
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
     from pyplay.templating.templar import Templar
 

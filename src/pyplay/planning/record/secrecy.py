@@ -21,9 +21,10 @@ from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
+    from collections.abc import Collection, Iterator
 
     from pyplay.planning.model.steps import Call
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.templating.secrets import SecretTexts
 
 _DESCRIPTIVE_OPTIONS = frozenset({
@@ -50,7 +51,7 @@ class Secrecy:
     """
 
     def __init__(
-        self, raw_args: Mapping[str, Any], secrets: SecretTexts, *, private: bool, shows_diff: bool = True
+        self, raw_args: ModuleOptions, secrets: SecretTexts, *, private: bool, shows_diff: bool = True
     ) -> None:
         self._raw_args, self._secrets, self._private, self._shows_diff = raw_args, secrets, private, shows_diff
 
@@ -100,8 +101,8 @@ class Secrecy:
     def _mark_resource(self, resource: Resource, values: Collection[str], *, encrypted: bool) -> Resource:
         """Return `resource` with its secret attributes marked.
 
-        `values` are the values of the call's secret arguments. `encrypted` means that some argument is encrypted. Content
-        digests are then secret, too, because they would let an attacker check guesses.
+        `values` are the values of the call's secret arguments. `encrypted` means that some argument is encrypted.
+        Content digests are then secret, too, because they would let an attacker check guesses.
         """
 
         def reveals_secret(value: Any) -> bool:

@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Entry
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.record.direct_mode import Connect
+    from pyplay.source.shapes import ModuleOptions
 
     _Probes = dict[tuple[str, str], Mapping[ResourceId, Resource] | str]  # the outcomes of repeated calls
 
@@ -276,7 +277,7 @@ def _repair_in(
     probe: Mapping[ResourceId, Resource],
     entry: Entry,
     claim: Claim,
-    args: Mapping[str, Any],
+    args: ModuleOptions,
     recorded: Collection[Key],
     *,
     decides: bool,

@@ -12,9 +12,8 @@ from pyplay.source.shapes import is_list
 from pyplay.templating.unknowns.value import AFTER_APPLY, Unknown
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""
@@ -34,18 +33,18 @@ def waits(task: Task) -> bool:
     return traits_of(task.resolved_action).waits
 
 
-def always_runs(task: Task, args: Mapping[str, Any]) -> bool:
+def always_runs(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command without `creates` or `removes`."""
     return traits_of(task.resolved_action).text == "command" and "creates" not in args and "removes" not in args
 
 
-def is_bare_command(task: Task, args: Mapping[str, Any]) -> bool:
+def is_bare_command(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command line without any option that a host could reject."""
     line = args.get("_raw_params") or args.get("cmd")
     return traits_of(task.resolved_action).ahead == "command" and len(args) == 1 and bool(line)
 
 
-def is_really_skipped(task: Task, args: Mapping[str, Any]) -> bool:
+def is_really_skipped(task: Task, args: ModuleOptions) -> bool:
     """Whether a real run would skip `task`, too, given that it was skipped in check mode."""
     return traits_of(task.resolved_action).name == "script" and bool(args.get("creates") or args.get("removes"))
 
@@ -55,7 +54,7 @@ def never_changed(task: Task) -> bool:
     return any(condition is False or condition in ("false", "False") for condition in task.changed_when)
 
 
-def is_harmless(task: Task, args: Mapping[str, Any]) -> bool:
+def is_harmless(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` changes nothing, judging by its module, or by `changed_when: false` on a command."""
     if is_read(task) or waits(task) or task.check_mode is True or is_temporary(task, args):
         return True
@@ -66,7 +65,7 @@ def is_harmless(task: Task, args: Mapping[str, Any]) -> bool:
     return never_changed(task) and (traits.text == "command" or not traits.name)
 
 
-def is_temporary(task: Task, args: Mapping[str, Any]) -> bool:
+def is_temporary(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` creates a temporary path, or changes only such a path or files below it."""
     row = traits_of(task.resolved_action)
     if row.name not in _FILE_WRITERS:
@@ -93,19 +92,19 @@ def result_keys(task: Task) -> tuple[str, ...]:
     return traits_of(task.resolved_action).result_keys
 
 
-def fact_names(task: Task, args: Mapping[str, Any]) -> tuple[str, ...]:
+def fact_names(task: Task, args: ModuleOptions) -> tuple[str, ...]:
     """Return the facts that `task` sets, as far as that is known without running it."""
     row, database = traits_of(task.resolved_action), args.get("database")
     return (f"getent_{database}",) if row.name == "getent" and isinstance(database, str) else row.sure_facts
 
 
-def paths_in(args: Mapping[str, Any]) -> list[str]:
+def paths_in(args: ModuleOptions) -> list[str]:
     """Return the absolute paths among the arguments."""
     values = [member for value in args.values() for member in (value if is_list(value) else (value,))]
     return [posixpath.normpath(value) for value in values if _is_path(value)]
 
 
-def interfering_task(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
+def interfering_task(task: Task, args: ModuleOptions, forecast: Forecast) -> str:
     """Return the name of an earlier task that may change what `task` sees, or "" if there is none.
 
     This is used for tasks that report no resources. `forecast` holds the predicted effects of the earlier tasks.
@@ -121,7 +120,7 @@ def interfering_task(task: Task, args: Mapping[str, Any], forecast: Forecast) ->
     return forecast.changes_kind(*kinds) or first_cause(map(forecast.writes, paths))
 
 
-def possible_effect(task: Task, args: Mapping[str, Any]) -> Effect:
+def possible_effect(task: Task, args: ModuleOptions) -> Effect:
     """Return the worst-case effect of `task` on its machine."""
     paths = [args[option] for option in traits_of(task.resolved_action).makes or () if option in args]
     if paths and all(map(_is_path, paths)):

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from pyplay.actions.base import Remote
+    from pyplay.source.shapes import ModuleOptions, ResultView
 
 MAX_REASON_LENGTH = 500
 _CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it")
@@ -26,7 +27,7 @@ _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 """Attributes that are derived from another attribute, and have no option of their own."""
 
 
-def failure(result: Mapping[str, Any]) -> RemovalAnswer:
+def failure(result: ResultView) -> RemovalAnswer:
     """Return the outcome of a call that failed."""
     return RemovalAnswer(Status.FAILED, str(result.get("msg")).strip()[:MAX_REASON_LENGTH])
 
@@ -37,7 +38,7 @@ class ModuleUndo:
     `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
     """
 
-    def __init__(self, removal: Removal, arguments: Mapping[str, Any], altered: Mapping[str, Any]) -> None:
+    def __init__(self, removal: Removal, arguments: ModuleOptions, altered: Mapping[str, Any]) -> None:
         self._removal, self._module = removal, module_of(removal.entry, removal.claim)
         rule, former, applied = removal.rule, removal.former or {}, removal.entry.attributes or {}
         self._expected = {name: applied[name] for name in rule.same if name in applied}

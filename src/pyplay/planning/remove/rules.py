@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim, Entry
     from pyplay.ledger.resources.declarations import Declaration, Declarations
+    from pyplay.source.shapes import ModuleOptions
 
 
 def bare_name(module: str) -> str:
@@ -67,7 +68,7 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Cla
     return UndoRule(**table.get("undo", {}))
 
 
-def _declared_rule(declared: Declaration, entry: Entry, arguments: Mapping[str, Any]) -> UndoRule:
+def _declared_rule(declared: Declaration, entry: Entry, arguments: ModuleOptions) -> UndoRule:
     """Return the rule from a `resources.yml`. If an option lists several resources, it is narrowed to `entry`."""
     rule = UndoRule(**to_stored(declared.undo or {}))
     if has_any_value(arguments, rule.unless):

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call
+    from pyplay.source.shapes import Result
 
 _MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines compared, lines shown, characters per line
 
@@ -20,7 +21,7 @@ CONTRADICTION = "contradiction"
 """The result key that lists how a stopped host differs from the plan."""
 
 
-def halting_result(lines: Sequence[str]) -> dict[str, Any]:
+def halting_result(lines: Sequence[str]) -> Result:
     """Return the result of the task at which a host stops. `lines` say how it differs from the plan."""
     message = (
         "The host no longer matches the plan, so this task and the remaining ones are not applied. Make a new plan."

@@ -20,6 +20,7 @@ from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.planning.model.replacements import Replacement
+    from pyplay.source.shapes import ModuleOptions
 
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
@@ -166,7 +167,7 @@ def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
     return {"type": kind, "undoable": has_ledger and is_saved, "contents": contents or None}
 
 
-def _subject(arguments: Mapping[str, Any]) -> str:
+def _subject(arguments: ModuleOptions) -> str:
     """Return a short description of what a task acts on, such as `nginx (present)`."""
     value: Any = next((arguments[name] for name in SUBJECTS if arguments.get(name)), "")
     values: list[Any] = value if value.__class__ is list else [value]

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
 
 _SIGNS = {
     "changed": ("~", "changed", ""),
@@ -25,7 +26,7 @@ _SIGNS = {
 _MAX_NAMED_HOSTS = 6
 
 
-def write_drift(document: Mapping[str, Any], output: Output) -> None:
+def write_drift(document: JsonObject, output: Output) -> None:
     """Write a block for each set of hosts with the same drift, then the totals."""
     blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}
     for host, part in document["hosts"].items():
@@ -74,7 +75,7 @@ def _format_value(value: Any) -> str:
     return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
 
 
-def _summary(document: Mapping[str, Any]) -> str:
+def _summary(document: JsonObject) -> str:
     totals, parts = document["totals"], document["hosts"].values()
     statuses = Counter(part["status"] for part in parts)
     probed = pluralize(statuses.pop("probed", 0), "host")

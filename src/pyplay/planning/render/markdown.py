@@ -8,15 +8,16 @@ from __future__ import annotations
 
 import html
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.planning.render import drift_text, plan_text
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
 
 MAX_BYTES = 60_000
 """The size of the output. GitHub accepts 65,536 characters in a comment, and a CI job may add a few lines."""
@@ -27,12 +28,12 @@ _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted l
 _DETAIL = " " * 8
 
 
-def write_plan(document: Mapping[str, Any], output: Output) -> None:
+def write_plan(document: JsonObject, output: Output) -> None:
     """Write the document of a plan."""
     _write(output, lambda plain: plan_text.PlanText(plain).write(document), "`pyplay show` or `pyplay plan`")
 
 
-def write_drift(document: Mapping[str, Any], output: Output) -> None:
+def write_drift(document: JsonObject, output: Output) -> None:
     """Write a drift report."""
     _write(output, lambda plain: drift_text.write_drift(document, plain), "`pyplay drift`")
 

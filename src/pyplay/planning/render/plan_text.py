@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, groupby
 from typing import TYPE_CHECKING, Any
 
@@ -25,9 +24,11 @@ from pyplay.report.shown import one_line
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
-    from pyplay.report.output import Output
+    from collections.abc import Iterator, Sequence
 
-JsonObject = Mapping[str, Any]
+    from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
+
 
 _SIGNS = {  # by kind of step: the sign, its colour, and its description in the legend
     "create": ("+", "diff+", "create"),

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
 
 _DISPOSITIONS = {  # by fate: the sign, its colour, the text after the resource's name, and the label in the totals
     "remove": ("-", "diff-", "", "to remove"),
@@ -37,7 +38,7 @@ _MAX_NAMED_HOSTS = 6
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
-def write_removals(output: Output, document: Mapping[str, Any], heading: str = "", *, is_probed: bool = True) -> None:
+def write_removals(output: Output, document: JsonObject, heading: str = "", *, is_probed: bool = True) -> None:
     """Write one block for each set of hosts with identical removals, then the notes.
 
     `heading` is printed before the host names of each block. `is_probed` says whether the hosts have tried the removals
@@ -55,7 +56,7 @@ def write_removals(output: Output, document: Mapping[str, Any], heading: str = "
         output.line(one_line(note))
 
 
-def totals_text(document: Mapping[str, Any], *, is_probed: bool = True) -> str:
+def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     dispositions = _DISPOSITIONS if is_probed else _UNPROBED_DISPOSITIONS
     return ", ".join(f"{count} {dispositions[fate][3]}" for fate, count in document["totals"].items() if count)

@@ -13,7 +13,7 @@ import os
 import re
 import shlex
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.planning.model.snapshot import CONTENT, records_of
 from pyplay.planning.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
@@ -22,9 +22,10 @@ from pyplay.source import inputs
 from pyplay.templating.lookups.search import candidates
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Iterator
 
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
 
 _MAX_BYTES, _MAX_PATHS = 64 << 20, 20_000
 _FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",
@@ -59,7 +60,7 @@ class Reserve:
         for name in _listed(directory):
             self.add_project(os.path.join(directory, name))
 
-    def add_sources(self, task: Task, args: Mapping[str, Any], basedir: str) -> None:
+    def add_sources(self, task: Task, args: ModuleOptions, basedir: str) -> None:
         """Add the files that the arguments of `task` name.
 
         For a templated name such as `conf/{{ x }}.j2`, add the whole directory that is known (here, `conf/`).
@@ -114,7 +115,7 @@ def _listed(directory: str) -> list[str]:
     return []
 
 
-def _file_names(task: Task, args: Mapping[str, Any]) -> Iterator[str]:
+def _file_names(task: Task, args: ModuleOptions) -> Iterator[str]:
     traits = traits_of(task.resolved_action)
     options = ("_raw_params", "file") if traits.statement else traits.local_file
     for value in (args.get(option) for option in options if not args.get("remote_src")):

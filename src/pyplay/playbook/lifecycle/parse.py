@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.playbook.context import Context
+    from pyplay.source.shapes import ModuleOptions
 
 _RESOURCE_RULES = ("prevent_destroy", FORCE_DESTROY, "ignore_changes", "action_trigger", TRIGGERED_BY)
 _TASK_ONLY_FIELDS = frozenset(row.field for row in TASK_FIELDS if row.task_only)
@@ -87,7 +88,7 @@ class _RuleReader:
     def __init__(
         self,
         workspace: Workspace,
-        args: Mapping[str, Any],
+        args: ModuleOptions,
         parse_tasks: Callable[[Any, Origin | None], list[Task | Block]],
     ) -> None:
         self._workspace, self._args, self._parse_tasks = workspace, args, parse_tasks

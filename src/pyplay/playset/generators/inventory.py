@@ -15,6 +15,8 @@ from pyplay.source.shapes import is_map
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.source.shapes import Variables
+
 
 def from_inventory(options: Mapping[str, Any], context: Context) -> list[Parameters]:
     """Return a parameter set for each selected host or group.
@@ -39,7 +41,7 @@ def from_inventory(options: Mapping[str, Any], context: Context) -> list[Paramet
     return [{"members": sets}] if options.get("flat_list") and sets else sets
 
 
-def _parameters(name: str, variables: Mapping[str, Any]) -> Parameters:
+def _parameters(name: str, variables: Variables) -> Parameters:
     """Return the parameter set of a host or group.
 
     Parameters are stored and displayed, so connection variables and secrets are left out.

@@ -27,10 +27,11 @@ from pyplay.playset.rollout.history import with_sync
 from pyplay.playset.rollout.state import Deployment, Health, Job, Member, Override, Phase, Rollout
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Callable, Collection
 
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.source.shapes import JsonObject
 
 PLAYSET, APPLICATION = "playset", "application"
 _FORMAT = 2
@@ -184,7 +185,7 @@ def _fields(value: Any) -> dict[str, Any]:
     return {field.name: getattr(value, field.name) for field in fields(value)}
 
 
-def _with_tuples(body: Mapping[str, Any]) -> dict[str, Any]:
+def _with_tuples(body: JsonObject) -> dict[str, Any]:
     return {key: tuple(value) if value.__class__ is list else value for key, value in body.items()}
 
 
@@ -208,7 +209,7 @@ def _body(member: Member) -> dict[str, Any]:
     return body
 
 
-def _member(body: Mapping[str, Any]) -> Member:
+def _member(body: JsonObject) -> Member:
     values = dict(body)
     for key in filter(body.get, ("desired", "live", "fallback")):
         values[key] = Application(

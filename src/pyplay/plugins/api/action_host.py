@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any, Protocol
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.source.shapes import Variables
+
 
 class ActionHost(Protocol):
     """The task's managed host, as an action plugin uses it. Methods block, and raise errors from `ansible.errors`.
@@ -31,7 +33,7 @@ class ActionHost(Protocol):
         """
         ...
 
-    def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
+    def builtin(self, task: Any, name: str, variables: Variables | None) -> Any:
         """Run one of pyplay's actions with the arguments of `task`, and return its result."""
         ...
 
@@ -65,7 +67,7 @@ class ActionHost(Protocol):
         """Let the owner execute files that `put` wrote."""
         ...
 
-    def set_variables(self, layer: str, variables: Mapping[str, Any]) -> None:
+    def set_variables(self, layer: str, variables: Variables) -> None:
         """Set variables of the host in `layer`: "facts", "include_vars" or "set_facts"."""
         ...
 

@@ -11,9 +11,12 @@ FilterError
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.filters.errors import FilterError
+
+if TYPE_CHECKING:
+    from pyplay.source.shapes import Result
 
 
 class AnsibleError(FilterError):
@@ -173,7 +176,7 @@ class AnsibleVariableTypeError(AnsibleRuntimeError):
 class AnsibleAction(AnsibleRuntimeError):  # noqa: N818
     """Ends an action early. `result` is added to the task's result."""
 
-    def __init__(self, message: Any = "", *args: Any, result: dict[str, Any] | None = None, **kwargs: Any) -> None:
+    def __init__(self, message: Any = "", *args: Any, result: Result | None = None, **kwargs: Any) -> None:
         super().__init__(message, *args, **kwargs)
         self.result = result or {}
 

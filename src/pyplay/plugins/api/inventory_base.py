@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
     from pyplay.inventory.context import ParseContext
     from pyplay.inventory.fragment import Fragment
+    from pyplay.source.shapes import Variables
 
 
 class PluginHost:
@@ -189,7 +190,7 @@ class InventoryTemplar:
 
     def __init__(self, context: ParseContext) -> None:
         self._context = context
-        self.available_variables: Mapping[str, Any] = dict(context.extra_vars)
+        self.available_variables: Variables = dict(context.extra_vars)
 
     def template(self, variable: Any, *_: Any, **__: Any) -> Any:
         """Return `variable` rendered."""
@@ -262,7 +263,7 @@ class BaseInventoryPlugin(AnsiblePlugin):
                 self.set_option(name, data[name])
 
     def _populate_host_vars(
-        self, hosts: Iterable[str], variables: Mapping[str, Any], group: str | None = None, port: int | None = None
+        self, hosts: Iterable[str], variables: Variables, group: str | None = None, port: int | None = None
     ) -> None:
         """Add hosts with these variables."""
         for host in hosts:
@@ -381,16 +382,16 @@ class Constructable:
     def _fragment_source(self) -> str:
         return str(getattr(self, "_source", "<inventory plugin>"))
 
-    def _variables_for(self, host: str, variables: Mapping[str, Any] | None, fetch_hostvars: bool) -> dict[str, Any]:  # noqa: FBT001
+    def _variables_for(self, host: str, variables: Variables | None, fetch_hostvars: bool) -> dict[str, Any]:  # noqa: FBT001
         known_host = self.inventory.get_host(host) if fetch_hostvars else None
         return {**(variables or {}), **(known_host.get_vars() if known_host is not None else {})}
 
-    def _compose(self, template: str, variables: Mapping[str, Any], disable_lookups: bool | None = None) -> Any:  # noqa: FBT001
+    def _compose(self, template: str, variables: Variables, disable_lookups: bool | None = None) -> Any:  # noqa: FBT001
         del disable_lookups
         return self._constructor(strict=True).evaluate(template, variables)
 
     def _set_composite_vars(
-        self, compose: Any, variables: Mapping[str, Any], host: str, strict: bool = False  # noqa: FBT001, FBT002
+        self, compose: Any, variables: Variables, host: str, strict: bool = False  # noqa: FBT001, FBT002
     ) -> None:  # fmt: skip
         for name, value in self._constructor(strict, compose=compose or {}).compose(host, variables).items():
             self.inventory.set_variable(host, name, value)

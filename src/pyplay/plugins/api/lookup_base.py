@@ -33,6 +33,7 @@ from pyplay.templating.lookups.search import find_file
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.source.shapes import Variables
     from pyplay.templating.lookups.base import LookupCall
 
 
@@ -211,7 +212,7 @@ class LookupBase(AnsiblePlugin):
         """Return the results. Plugins define it."""
         raise NotImplementedError(f"{type(self).__name__} has no run method")
 
-    def get_basedir(self, variables: Mapping[str, Any]) -> str:
+    def get_basedir(self, variables: Variables) -> str:
         """Return the directory that relative names start from: the role's, else the playbook's."""
         return str(variables.get("role_path") or (self._loader.get_basedir() if self._loader else os.curdir))
 

@@ -27,8 +27,9 @@ from pyplay.templating.templar import Templar
 from pyplay.templating.text_files import HEADER, OPTIONS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
+    from collections.abc import Callable, Generator, Sequence
 
+    from pyplay.source.shapes import Variables
     from pyplay.templating.environment import TemplateEnvironment
 
 
@@ -44,9 +45,9 @@ class PluginTemplar:
     plugin during planning, if a template needs a value that is not known yet.
     """
 
-    def __init__(self, loader: Any = None, variables: Mapping[str, Any] | None = None) -> None:
+    def __init__(self, loader: Any = None, variables: Variables | None = None) -> None:
         self._loader = loader
-        self._variables: Mapping[str, Any] = {} if variables is None else variables
+        self._variables: Variables = {} if variables is None else variables
         self._base: Templar = getattr(loader, "default_templar", None) or Templar(_bare_environment(), MapScope({}))
         self._check: Callable[[Any], None] = getattr(loader, "check_known", lambda _: None)
         self._overrides: dict[str, Any] = {}
@@ -59,7 +60,7 @@ class PluginTemplar:
         return self._variables
 
     @available_variables.setter
-    def available_variables(self, variables: Mapping[str, Any]) -> None:
+    def available_variables(self, variables: Variables) -> None:
         self._variables = variables
 
     _available_variables = available_variables
@@ -77,7 +78,7 @@ class PluginTemplar:
             self._jinja.loader = jinja2.FileSystemLoader(self._directories)
         return self._jinja
 
-    def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **context: Any) -> PluginTemplar:
+    def copy_with_new_env(self, available_variables: Variables | None = None, **context: Any) -> PluginTemplar:
         """Return a copy of this templar with different variables, `searchpath` or Jinja options."""
         other = copy.copy(self)
         path = context.get("searchpath") or self._search_path()

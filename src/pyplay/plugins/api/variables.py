@@ -19,8 +19,9 @@ from pyplay.templating.scope import MISSING
 from pyplay.variables.magic import FALLBACKS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Iterable
 
+    from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
 
 
@@ -161,7 +162,7 @@ def for_plugin(value: Any, seen: set[int] | None = None) -> Any:
     return value
 
 
-def touched_variables(variables: Mapping[str, Any] | None) -> Mapping[str, Any]:
+def touched_variables(variables: Variables | None) -> Variables:
     """Return the variables that a plugin may have changed.
 
     For a `TaskVars`, these are the variables that the plugin has read or set. Any other mapping is returned whole.
@@ -182,7 +183,7 @@ def decrypted_copy(value: Any, templar: Any) -> Any:
     return templar.render(value) if isinstance(value, (VaultText, *SECRET_SCALARS)) else value
 
 
-def with_plugin_variables(templar: Any, variables: Mapping[str, Any], *, only: bool = False) -> Any:
+def with_plugin_variables(templar: Any, variables: Variables, *, only: bool = False) -> Any:
     """Return a templar in which `variables` take precedence. If `only` is true, all other variables are hidden."""
     if isinstance(variables, TaskVars):
         return templar.with_scope(_PluginScope(variables.touched(), variables.scope, only=False))
@@ -196,7 +197,7 @@ class _PluginScope:
     plugin option.
     """
 
-    def __init__(self, variables: Mapping[str, Any], base: Scope, *, only: bool) -> None:
+    def __init__(self, variables: Variables, base: Scope, *, only: bool) -> None:
         self._variables, self._base, self._only = variables, base, only
 
     def get(self, name: str, /) -> Any:

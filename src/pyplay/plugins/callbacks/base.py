@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.plugins.api.config import PluginConfig
     from pyplay.plugins.api.plugin_options import PluginOptions
     from pyplay.plugins.callbacks.console import Console
+    from pyplay.source.shapes import Result, ResultView
 
 
 def ignore(*_: Any, **__: Any) -> None:
@@ -98,7 +99,7 @@ class CallbackBase(callback_base.CallbackBase):
         return is_shown and not result.result.get("_ansible_verbose_override")
 
     def _dump_results(
-        self, result: Mapping[str, Any], indent: int | None = None, sort_keys: Any = None,
+        self, result: ResultView, indent: int | None = None, sort_keys: Any = None,
         keep_invocation: Any = None, serialize: bool = True,  # noqa: FBT001, FBT002
     ) -> Any:  # fmt: skip
         del sort_keys
@@ -117,7 +118,7 @@ class CallbackBase(callback_base.CallbackBase):
             indent = form.indent
         return dump(values, indent=None if form.pretty is False else indent)
 
-    def _clean_results(self, result: dict[str, Any], task_name: str) -> None:
+    def _clean_results(self, result: Result, task_name: str) -> None:
         if is_debug(task_name):
             for key in result.keys() - clean(result, action=task_name).keys():
                 if not str(key).startswith("_"):
@@ -126,7 +127,7 @@ class CallbackBase(callback_base.CallbackBase):
     def _handle_warnings(self, res: dict[str, Any]) -> None:
         self._pyplay_warnings({key: res.pop(key, ()) for key in ("warnings", "deprecations")})
 
-    def _handle_exception(self, result: dict[str, Any], use_stderr: Any = None) -> None:
+    def _handle_exception(self, result: Result, use_stderr: Any = None) -> None:
         text = str(result.pop("exception", ""))
         if "\n" in text and self._display.verbosity > 2:
             self._display.display(text, color=self._pyplay_console.colour_of("error"), stderr=use_stderr)
@@ -138,7 +139,7 @@ class CallbackBase(callback_base.CallbackBase):
     def _get_diff(self, difflist: Any) -> str:
         return self._pyplay_console.output.diff(difflist)
 
-    def _get_item_label(self, result: Mapping[str, Any]) -> Any:
+    def _get_item_label(self, result: ResultView) -> Any:
         return CENSORED_ITEM if result.get("_ansible_no_log") else result.get("_ansible_item_label", result.get("item"))
 
     def _print_task_path(self, task: Any, color: str = "dark gray") -> None:

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pyplay.contract.events import HostStats
     from pyplay.plugins.api.members import Host
     from pyplay.plugins.callbacks.views import Task
+    from pyplay.source.shapes import Result, ResultView
 
 _VERBOSITY_KEYS = frozenset({"_ansible_verbose_always", "_ansible_verbose_override"})
 
@@ -36,7 +37,7 @@ class CallbackTaskResult:
         return CallbackTaskResult(self.host, self.task, self.ended)
 
     @cached_property
-    def _result(self) -> dict[str, Any]:
+    def _result(self) -> Result:
         ended = self.ended
         values = _plugin_result(ended.result, private=ended.private)
         if isinstance(ended, TaskResult) and ended.looped and is_list(items := ended.result.get("results")):
@@ -77,7 +78,7 @@ class CallbackTaskResult:
         return bool(self.ended.result.get("unreachable"))
 
 
-def _plugin_result(result: Mapping[str, Any], *, private: bool) -> dict[str, Any]:
+def _plugin_result(result: ResultView, *, private: bool) -> Result:
     if private:
         return {**censor(result, private=True), "_ansible_no_log": True}
     values = {

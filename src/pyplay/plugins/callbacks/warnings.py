@@ -12,11 +12,10 @@ from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.contract.events import Warned
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.report.output import Output
+    from pyplay.source.shapes import ResultView
 
 
 class DisplayWarnings(QuietReporter):
@@ -55,7 +54,7 @@ class DisplayWarnings(QuietReporter):
         """Print a warning. `Display.warning` and `Display.deprecated` are redirected to this method."""
         self._warner.warn(diagnostic)
 
-    def of_result(self, result: Mapping[str, Any]) -> None:
+    def of_result(self, result: ResultView) -> None:
         """Print the warnings in `result`. Called when the plugin calls `_handle_warnings`."""
         if self.active:
             self._warner.of_result(result, self._path, private=False)

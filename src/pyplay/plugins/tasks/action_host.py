@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.plugins.loading.environment import PluginEnvironment
     from pyplay.plugins.tasks.host_files import HostFiles
+    from pyplay.source.shapes import Variables
     from pyplay.tasks.remote import TaskRemote
 
 T = TypeVar("T")
@@ -108,7 +109,7 @@ class TaskHost:
 
         return self._wait(build)
 
-    def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
+    def builtin(self, task: Any, name: str, variables: Variables | None) -> Any:
         """Run one of pyplay's actions with the arguments of `task`, and return its result."""
         row, outer = traits_of(name), self._call
         if row.name in ("pause", "wait_for_connection"):
@@ -214,7 +215,7 @@ class TaskHost:
         if not self._files.is_temporary(path):
             self.stop_plan("it writes a file without a module")
 
-    def set_variables(self, layer: str, variables: Mapping[str, Any]) -> None:
+    def set_variables(self, layer: str, variables: Variables) -> None:
         """Set variables of the host. `layer` is the kind of variables, such as `set_facts`."""
         self._call.store.setdefault(layer, {}).setdefault(self._call.host, {}).update(as_data(variables))
 

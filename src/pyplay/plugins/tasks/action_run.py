@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     import threading
 
     from pyplay.plugins.tasks.plugin_code import PluginCode
+    from pyplay.source.shapes import Result
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.remote import TaskRemote
 
@@ -64,7 +65,7 @@ class ActionRun:
         files = HostFiles(context, remote.request)
         self._host = TaskHost(call, remote, files, code.plugin_env, plans=bool(context.options.planning))
 
-    async def result(self, threads: PluginThreads, forks: threading.Semaphore) -> dict[str, Any]:
+    async def result(self, threads: PluginThreads, forks: threading.Semaphore) -> Result:
         """Run the plugin and return the task's result. Raises the same exceptions as built-in actions.
 
         A plugin that the setting `unforked_plugins` names runs in a thread of the worker, any other in a process.
@@ -186,7 +187,7 @@ class ActionRun:
             raise error
         raise ActionRefused(f"Task failed: {describe_exception(error)} ({self._code.file.origin_of(error)})")
 
-    def _add_side_results(self, result: dict[str, Any]) -> dict[str, Any]:
+    def _add_side_results(self, result: Result) -> dict[str, Any]:
         """Add the facts, warnings and requests from the plugin's calls to `result`, even if the plugin dropped them."""
         host, store = self._host, self._call.store
         facts: dict[str, Any] = result.pop("ansible_facts") if is_map(result.get("ansible_facts")) else {}

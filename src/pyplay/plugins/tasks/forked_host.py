@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
     from pyplay.plugins.isolation.forking import Parent
     from pyplay.plugins.tasks.action_host import TaskHost
+    from pyplay.source.shapes import Variables
     from pyplay.templating.templar import Templar
 
 
@@ -44,7 +45,7 @@ class ForkedHost:
         """Run a module and return its result."""
         return self._call("module", task.portable({}), str(name), as_data(args), **flags)
 
-    def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
+    def builtin(self, task: Any, name: str, variables: Variables | None) -> Any:
         """Run a built-in action and return its result.
 
         Variables that cannot be converted to plain data are left out.

@@ -19,10 +19,11 @@ from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
     from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
 
 
 @dataclass(slots=True)
@@ -85,7 +86,7 @@ class JsonReporter(QuietReporter):
             for host in event.hosts:
                 self._store_result(event, self._task, host, included_record(self._task.start.action))
 
-    def _store_result(self, event: Event, task: _Task, host: str, record: Mapping[str, Any]) -> None:
+    def _store_result(self, event: Event, task: _Task, host: str, record: JsonObject) -> None:
         task.hosts[host] = dump_utf8(record, indent=self._indent)
         task.duration["end"] = self._plays[-1].duration["end"] = utc_text(event.time)
 

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
     from pyplay.report.output import Output
+    from pyplay.source.shapes import JsonObject
 
 
 class JsonLinesReporter(QuietReporter):
@@ -72,7 +73,7 @@ class JsonLinesReporter(QuietReporter):
             self._write_result(event, "ok", (task, started), host, included_record(task.action))
 
     def _write_result(
-        self, event: Event, state: str, task_and_start: tuple[TaskStart, str], host: str, record: Mapping[str, Any]
+        self, event: Event, state: str, task_and_start: tuple[TaskStart, str], host: str, record: JsonObject
     ) -> None:
         task, started = task_and_start
         ended = task_record(task, {"start": started, "end": utc_text(event.time)})

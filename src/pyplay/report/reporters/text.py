@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.contract.events import CommandOutput, HostStats, PlayStart
     from pyplay.contract.messages import TaskResult
     from pyplay.report.output import Output
+    from pyplay.source.shapes import ResultView
 
 
 class TextReporter(Reporter):
@@ -275,7 +276,7 @@ class TextReporter(Reporter):
         else:
             self._write_line(text, colour)
 
-    def _show_diff(self, result: Mapping[str, Any], *, private: bool) -> None:
+    def _show_diff(self, result: ResultView, *, private: bool) -> None:
         if private or not self._display_options.diffs or not result.get("diff") or not result.get("changed"):
             return
         text = self._output.diff(result["diff"])
@@ -283,12 +284,12 @@ class TextReporter(Reporter):
             self._flush_banner()
             self._output.out(self._output.mask(text))
 
-    def _values_suffix(self, result: Mapping[str, Any], action: str, *, always: bool) -> str:
+    def _values_suffix(self, result: ResultView, action: str, *, always: bool) -> str:
         if (not always and self._output.verbosity < 1) or is_gathered_facts(result, action):
             return ""
         return f" => {self._format_values(result, action, pretty=always)}"
 
-    def _format_values(self, result: Mapping[str, Any], action: str, *, pretty: bool | None = None) -> str:
+    def _format_values(self, result: ResultView, action: str, *, pretty: bool | None = None) -> str:
         values = result_text(
             result, action, self._display_options.format, verbosity=self._output.verbosity, pretty=pretty
         )

@@ -23,11 +23,12 @@ with late_modules("pyplay.source.diagnostic_text", "pyplay.source.text_place"):
     from pyplay.source import diagnostic_text, text_place
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.actions.spec import Fault
     from pyplay.actions.tables import OptionTable
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
 
 _ACTION_GROUP_PREFIX = "group/"
 _KEY_AND_VALUE = late_pattern(r"([A-Za-z_]\w*)(?::| +)(\S.*)")
@@ -68,7 +69,7 @@ def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
     return diagnostics
 
 
-def _cache_key(args: Mapping[str, Any], table: OptionTable, *, may_get_more: bool) -> Any:
+def _cache_key(args: ModuleOptions, table: OptionTable, *, may_get_more: bool) -> Any:
     """Return a key under which the outcome of checking `args` can be cached, or None if it cannot be cached.
 
     The key holds all option names, but only the values that could make the check fail. So a hundred `file` tasks that

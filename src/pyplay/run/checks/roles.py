@@ -22,13 +22,14 @@ if TYPE_CHECKING:
 
     from pyplay.actions.spec import Fault
     from pyplay.playbook.model import Role, Task
+    from pyplay.source.shapes import Variables
 
 _UNKNOWN_VALUE = "{{ … }}"  # placeholder for a value that is not known yet
 _PATH_PART = late_pattern(r"[^.\[\]]+")
 
 
 def role_diagnostics(
-    task: Task, role: Role, extra_vars: Mapping[str, Any], is_missing: Callable[[str], bool]
+    task: Task, role: Role, extra_vars: Variables, is_missing: Callable[[str], bool]
 ) -> Iterator[tuple[Diagnostic, bool]]:
     """Yield (error, may be overridden) for each problem with the values passed to `role`.
 

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Play
     from pyplay.run.project import Project
+    from pyplay.source.shapes import Variables
 
 _CONNECTION, _METHOD = "ansible_connection", "ansible_become_method"
 _REFUSED = REFUSED_KINDS + REFUSED_METHODS
@@ -75,7 +76,7 @@ def _looks_refused(name: object) -> bool:
     return isinstance(name, str) and name.endswith(_REFUSED)
 
 
-def _mentions_refused(variables: Mapping[str, Any]) -> bool:
+def _mentions_refused(variables: Variables) -> bool:
     return _looks_refused(variables.get(_CONNECTION)) or _looks_refused(variables.get(_METHOD))
 
 

@@ -7,12 +7,14 @@ cannot be removed or given a new uid or home. The file system of its working dir
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
+
+    from pyplay.source.shapes import ModuleOptions
 
 
 _USER_COMMANDS = re.compile(r"\b(userdel|deluser|usermod|killall|pkill|loginctl|pw)\b")
@@ -21,7 +23,7 @@ _WORD = re.compile(r"[\w.-]+")
 _UNMOUNT_STATES = frozenset(("absent", "absent_from_fstab", "ephemeral", "remounted", "unmounted"))
 
 
-def blocking_users(module: str, args: Mapping[str, Any]) -> Callable[[str], bool] | None:
+def blocking_users(module: str, args: ModuleOptions) -> Callable[[str], bool] | None:
     """Return a predicate that selects the users whose Runners would block this call. Return None if no Runner would."""
     if module == "user":
         return {str(args.get("name") or args.get("user"))}.__contains__

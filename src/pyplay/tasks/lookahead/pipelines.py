@@ -20,13 +20,12 @@ from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import NotAhead, file_stamp, is_ahead, set_ahead
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall, RunnerSession
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.hosts.connection_options import Destination
 
 with late_modules("pyplay.shipping.session"):
@@ -79,7 +78,7 @@ class CallPosition(Gate):
         self._stamps = []
         set_ahead(ahead=True)
 
-    def before_call(self, module: BuiltModule, destination: Destination, args: Mapping[str, Any]) -> None:
+    def before_call(self, module: BuiltModule, destination: Destination, args: ModuleOptions) -> None:
         """Raise NotAhead unless the call may join the earlier calls of its pipeline."""
         self._pipeline.admit(module, destination)
         if "_source" in args and self._stamps is not None:

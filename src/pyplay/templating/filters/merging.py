@@ -10,6 +10,8 @@ from pyplay.templating.filters.plain import freeze, is_listlike, is_mapping, sho
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.source.shapes import Result
+
 
 def _without(items: list[Any], others: list[Any]) -> list[Any]:
     other_keys = {freeze(item) for item in others}
@@ -66,7 +68,7 @@ def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **
         return mappings[0]  # even if it is not a mapping, as in ansible-core
     if list_merge not in LIST_MERGES:
         raise FilterError(f"unknown list_merge {list_merge!r}", help=f"one of {', '.join(LIST_MERGES)}")
-    result: dict[str, Any] = {}
+    result: Result = {}
     for term in mappings:
         if not is_mapping(term):
             raise FilterError(

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
 
 
@@ -109,7 +110,7 @@ class LookupCall:
     """
 
     templar: TemplarLike
-    variables: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    variables: Variables = field(default_factory=dict[str, Any])
     settings: SettingsLike | None = None
     inventory_hostnames: Callable[[str], list[str]] = _no_inventory
     read_bytes: Callable[[str], bytes] | None = None
