@@ -16,9 +16,8 @@ import timeit
 from contextlib import closing
 from functools import partial
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.key import LedgerKey
-from pyplay.ledger.model import Claim, Entry, Key
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Transaction
 from pyplay.ledger.store.connect import connect
 from pyplay.source import sealing
 
@@ -44,7 +43,8 @@ def rows(hosts: int = 10_000) -> None:
         receipt="0" * 20 + ":1",
     )
     entries = [
-        Entry(key=Key("h", "path", f"/etc/app/{row}"), attributes=attributes, claims=(claim,)) for row in range(ROWS)
+        LedgerEntry(key=Key("h", "path", f"/etc/app/{row}"), attributes=attributes, claims=(claim,))
+        for row in range(ROWS)
     ]
     key, measure = LedgerKey(partial(sealing.Key, b"")), partial(timeit.timeit, timer=time.process_time, number=1)
     with tempfile.TemporaryDirectory() as top, closing(connect(f"{top}/ledger.db", "default", key)) as ledger:

@@ -6,13 +6,13 @@ import pytest
 
 from pyplay.ledger.claims import Report, apply_report
 from pyplay.ledger.drift import drifted_attributes, watched_attributes
-from pyplay.ledger.model import Claim, Entry, Key
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
 
 USER = Key("web1", "user", "ann")
 
 
-def applied(entry: Entry | None, before: list[str], after: list[str], *, append: bool) -> Entry:
+def applied(entry: LedgerEntry | None, before: list[str], after: list[str], *, append: bool) -> LedgerEntry:
     change = Change.NONE if before == after else Change.UPDATE
     resource = Resource(id=USER.id, change=change, before={"groups": before}, after={"groups": after})
     watched = watched_attributes(resource, "user", {"groups": "audio,video", "append": append}, edits=False)

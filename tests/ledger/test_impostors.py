@@ -17,10 +17,9 @@ from pyplay.connection.openssh.log import SshLog
 from pyplay.connection.peer import HostKey, Peer
 from pyplay.contract.messages import TaskResult
 from pyplay.ledger import machines
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.documents import MACHINE, VOID
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import Document, Key
+from pyplay.ledger.model import Document, Key, Transaction
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.store.moved import MovedLedger
@@ -36,7 +35,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 MACHINES, NAMES, IDS = ("x", "y", "local"), ("web", "www"), ("", "x", "y")
 
@@ -68,7 +67,7 @@ class Contact(NamedTuple):
 class Site:
     """The workers' and the controller's parts of plain runs."""
 
-    def __init__(self, ledger: SqlLedger) -> None:
+    def __init__(self, ledger: Ledger) -> None:
         self.ledger, self.runs = ledger, 0
         self.begin()
 
@@ -143,7 +142,7 @@ X = Contact("web", "x", "x")
 
 @pytest.mark.parametrize("says", IDS)
 @pytest.mark.parametrize("is_first", [True, False])
-def test_the_workers_need_no_write_to_keep_an_impostor_apart(ledger: SqlLedger, says: str, *, is_first: bool) -> None:
+def test_the_workers_need_no_write_to_keep_an_impostor_apart(ledger: Ledger, says: str, *, is_first: bool) -> None:
     site, impostor = Site(ledger), Contact("web", "y", says, worker=1)
     site.recorder._last_write = float("inf")  # as in a run's first half second
     for contact in (impostor, X) if is_first else (X, impostor):
@@ -167,7 +166,7 @@ def test_the_workers_need_no_write_to_keep_an_impostor_apart(ledger: SqlLedger, 
         pytest.param([X._replace(says="")], X._replace(says=""), id="no id"),
     ],
 )
-def test_a_machine_keeps_its_own_entries(ledger: SqlLedger, events: list[Contact | str], last: Contact) -> None:
+def test_a_machine_keeps_its_own_entries(ledger: Ledger, events: list[Contact | str], last: Contact) -> None:
     site = Site(ledger)
     for event in (*events, "flush"):
         site.act(event)
@@ -189,7 +188,7 @@ def test_a_host_without_a_known_key_keeps_its_entries_if_its_name_was_its_addres
 
 @pytest.mark.parametrize(("address", "key", "proven"), [("a", "new", True), ("b", "old", True), ("b", "new", False)])
 def test_an_older_record_is_bound_by_its_address_or_quoted_key(
-    ledger: SqlLedger, address: str, key: str, *, proven: bool
+    ledger: Ledger, address: str, key: str, *, proven: bool
 ) -> None:
     older = {"id": "id", "host_key": machines.digest_of("host_key", "old"), "words": {"ansible_host": "a"}}
     ledger.write(Transaction(put=[Document(MACHINE, "web1", older)]))
@@ -201,7 +200,7 @@ def test_an_older_record_is_bound_by_its_address_or_quoted_key(
     assert list(ledger.entries("web1")) == [FILE]
 
 
-def test_entries_that_an_older_version_set_aside_come_back(ledger: SqlLedger) -> None:
+def test_entries_that_an_older_version_set_aside_come_back(ledger: Ledger) -> None:
     Writer(ledger, "run").write([report("task", None, {})])
     [entry] = ledger.entries("web1").values()
     void = Document(VOID, "web1 one", [("path", *ledger.codec.entry(entry))])

@@ -18,7 +18,7 @@ from pyplay.planning.record.state_reader import StateReader
 
 if TYPE_CHECKING:
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 REAL, FORGED, WANTED = ({"type": "file", "mode": mode} for mode in ("0644", "4777", "0600"))
 OF_ROOT = report("root", REAL, WANTED)
@@ -28,13 +28,13 @@ def by(user: str, made: Report, module: str = "copy") -> Report:
     return replace(made, claim=replace(made.claim, route={"ansible_become_user": user}, module=module))
 
 
-def test_recovery_takes_no_original_state_from_the_intent_of_another_user(ledger: SqlLedger) -> None:
+def test_recovery_takes_no_original_state_from_the_intent_of_another_user(ledger: Ledger) -> None:
     intents.add(ledger, [by("app", report("app", FORGED, {"type": "link"})), OF_ROOT], "run")
     intents.settle(ledger, "web1", {FILE: WANTED}, ["run"])
     assert ledger.entries("web1")[FILE].original == REAL
 
 
-def test_recovery_asks_no_other_user_about_an_intent_of_root(ledger: SqlLedger) -> None:
+def test_recovery_asks_no_other_user_about_an_intent_of_root(ledger: Ledger) -> None:
     routes: list[Any] = []
 
     async def identify(route: Any) -> Any:
@@ -55,7 +55,7 @@ def test_recovery_asks_no_other_user_about_an_intent_of_root(ledger: SqlLedger) 
 
 
 @pytest.mark.parametrize(("user", "credited"), [("root", "root"), ("app", "status")])
-def test_only_the_user_of_an_async_job_or_root_confirms_it(ledger: SqlLedger, user: str, credited: str) -> None:
+def test_only_the_user_of_an_async_job_or_root_confirms_it(ledger: Ledger, user: str, credited: str) -> None:
     recorder = LedgerRecorder(None, ledger, "run", print)
     recorder.awaited[FILE] = OF_ROOT.claim
     notes = LedgerNotes((by(user, report("status", FORGED, WANTED), "async_status"),), ())

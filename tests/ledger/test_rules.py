@@ -12,19 +12,18 @@ from ledger_rows import FILE, machine_identity, report
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.claims import apply_report
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.drift import cause_of
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import IDENTITY, Document, Key
+from pyplay.ledger.model import IDENTITY, Document, Key, Transaction
 from pyplay.ledger.moves import check_order, move_of, moves_of
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.ledger.writer import Writer
 
 if TYPE_CHECKING:
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 A, B, C = ({"content": text} for text in "ABC")
 PACKAGE, DIRECTORY = Key("web1", "package", "nginx:amd64"), Key("web1", "path", "/etc")
@@ -77,7 +76,7 @@ CLAIMS = {  # the reports of each run; then ownership, attributes, original and 
 
 @pytest.mark.parametrize("together", [True, False], ids=["one batch", "one by one"])
 @pytest.mark.parametrize("case", CLAIMS)
-def test_reports_decide_ownership_attributes_and_claims(ledger: SqlLedger, case: str, *, together: bool) -> None:
+def test_reports_decide_ownership_attributes_and_claims(ledger: Ledger, case: str, *, together: bool) -> None:
     runs, expected = CLAIMS[case]
     for number, reports in enumerate(runs):
         writer = Writer(ledger, f"run {number}")
@@ -100,7 +99,7 @@ def test_reports_decide_ownership_attributes_and_claims(ledger: SqlLedger, case:
     ],
 )
 def test_an_intent_stays_open_until_it_is_observed(
-    ledger: SqlLedger, before: Any, found: Any, *, confirmed: bool, expected: str | None
+    ledger: Ledger, before: Any, found: Any, *, confirmed: bool, expected: str | None
 ) -> None:
     planned, transaction = report("a", before, B, kept={"content": "old"}), Transaction()
     intents.store(
@@ -117,7 +116,7 @@ def test_an_intent_stays_open_until_it_is_observed(
     assert (ledger.documents(INTENT), len(ledger.changes("run"))) == ([], len(entries))
 
 
-def test_the_entries_of_a_replaced_machine_wait_for_its_return(ledger: SqlLedger) -> None:
+def test_the_entries_of_a_replaced_machine_wait_for_its_return(ledger: Ledger) -> None:
     Writer(ledger, "run").write([report("a", None, A)])
     for machine, expected in (("one", [FILE]), ("two", []), ("one", [FILE])):
         ledger.write(machines.recording_batch(ledger, {"web1": machine_identity(machine)}))
@@ -142,7 +141,7 @@ def test_surprises_about_machines(met: Any, expected: Any) -> None:
     assert [(list(void), warning.code) for void, warning in machines.review({"web1": ONE}, met, met)] == expected
 
 
-def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: SqlLedger) -> None:
+def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: Ledger) -> None:
     new = Key("www", "path", "/srv/app.conf")
     Writer(ledger, "run").write([report("play > a", None, A), report("player", B, B, new, stack="other")])
     ledger.write(machines.recording_batch(ledger, {"web1": machine_identity("1")}))
@@ -178,7 +177,7 @@ def test_contradictory_moves_are_refused(written: Any) -> None:
 
 
 @pytest.mark.parametrize(("machine_id", "refused"), [("same", False), ("other", True)])
-def test_a_move_never_merges_two_machines(ledger: SqlLedger, machine_id: str, *, refused: bool) -> None:
+def test_a_move_never_merges_two_machines(ledger: Ledger, machine_id: str, *, refused: bool) -> None:
     for host, identifier in (("web1", "same"), ("web2", machine_id)):
         Writer(ledger, "run").write([report("task", None, {}, FILE._replace(scope=host))])
         ledger.write(Transaction(put=[Document(MACHINE, host, {"id": identifier})]))
@@ -194,7 +193,7 @@ def test_the_cause_of_a_change_whose_module_reports_no_previous_state(*, same_ar
     assert cause_of(entry, change.resource, same_arguments=same_arguments) == cause
 
 
-def test_a_report_about_an_endpoint_alters_no_other_entry_there(ledger: SqlLedger) -> None:
+def test_a_report_about_an_endpoint_alters_no_other_entry_there(ledger: Ledger) -> None:
     Writer(ledger, "run").write([report("a", None, A)])
     edit = report("b", None, {}, Key("web1", "queue", "q"), endpoint="web1", writes=(FILE.identity,), edit=("A", "B"))
     removal = report("c", {"type": "directory"}, None, Key("web1", "queue", "/etc"), endpoint="web1")

@@ -9,9 +9,8 @@ import pytest
 from ledger_rows import ledger_at
 from postgres import pooler
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import Document
+from pyplay.ledger.model import Document, Transaction
 
 psycopg = pytest.importorskip("psycopg", reason="the extra `postgres` is not installed")
 

@@ -15,10 +15,9 @@ from typing import TYPE_CHECKING
 import pytest
 from ledger_rows import FILE, ledger_at, report
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
 from pyplay.ledger.locks import WORKSPACE, Locks
-from pyplay.ledger.model import IDENTITY, Claim, Document, Entry, Key, Ownership, Unreadable
+from pyplay.ledger.model import IDENTITY, Claim, Document, Key, LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.schema import MIGRATIONS, migrate
 from pyplay.ledger.store.sqlite import check_local
@@ -26,18 +25,18 @@ from pyplay.ledger.writer import Writer
 from pyplay.source.shapes import is_scope_name
 
 if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 CLAIM = Claim(stack="site.yml", host="web1", address="a > b", watched=("mode",), lifecycle={"prevent_destroy": True})
-ENTRY = Entry(key=FILE, ownership=Ownership.OWNED, attributes={"mode": "0644"}, needs=(FILE.id,), claims=(CLAIM,))
+ENTRY = LedgerEntry(key=FILE, ownership=Ownership.OWNED, attributes={"mode": "0644"}, needs=(FILE.id,), claims=(CLAIM,))
 
 
-def pulled(ledger: SqlLedger) -> list[str]:
+def pulled(ledger: Ledger) -> list[str]:
     dump.pull(ledger, file := io.StringIO())
     return file.getvalue().splitlines()
 
 
-def test_entries_come_back_whatever_names_a_host_gives_them(ledger: SqlLedger) -> None:
+def test_entries_come_back_whatever_names_a_host_gives_them(ledger: Ledger) -> None:
     names = [
         "/a",
         "/ü'; --",
@@ -57,14 +56,14 @@ def test_entries_come_back_whatever_names_a_host_gives_them(ledger: SqlLedger) -
 
 
 @pytest.mark.parametrize("version", [0, 2])
-def test_a_batch_with_a_wrong_version_writes_nothing(ledger: SqlLedger, version: int) -> None:
+def test_a_batch_with_a_wrong_version_writes_nothing(ledger: Ledger, version: int) -> None:
     ledger.write(Transaction(put=[Document("set", "a/1", 1), Document("set", "b", 2)]))
     with pytest.raises(ConflictError):
         ledger.write(Transaction(put=[ENTRY, Document("set", "a/1", 3, version)]))
     assert (ledger.entries("web1"), ledger.documents("set", "a/")) == ({}, [Document("set", "a/1", 1, 1)])
 
 
-def test_writers_without_locks_lose_no_claim(ledger: SqlLedger) -> None:
+def test_writers_without_locks_lose_no_claim(ledger: Ledger) -> None:
     def write(writer: int) -> None:
         with closing(pickle.loads(pickle.dumps(ledger))) as own:
             for task in range(8):
@@ -75,7 +74,7 @@ def test_writers_without_locks_lose_no_claim(ledger: SqlLedger) -> None:
     assert len(ledger.entries("web1")[FILE].claims) == 24
 
 
-def test_workspaces_share_nothing(ledger: SqlLedger) -> None:
+def test_workspaces_share_nothing(ledger: Ledger) -> None:
     ledger.write(Transaction(put=[ENTRY]))
     with closing(ledger_at(ledger.database.location, "x" + ledger.workspace)) as other:
         assert (other.lineage(), other.entries("web1")) == ("", {})
@@ -86,7 +85,7 @@ def test_workspaces_share_nothing(ledger: SqlLedger) -> None:
             second.take([WORKSPACE])
 
 
-def test_another_key_reads_all_but_the_secrets_and_keeps_them(ledger: SqlLedger) -> None:
+def test_another_key_reads_all_but_the_secrets_and_keeps_them(ledger: Ledger) -> None:
     claim = replace(CLAIM, item="[hunter2]", secret=True)
     key, attributes = FILE._replace(identity="/hunter2"), {"mode": "0600", "value": "hunter2"}
     entry = replace(ENTRY, key=key, attributes=attributes, claims=(claim,), secret=(IDENTITY, "value"))
@@ -107,7 +106,7 @@ def test_another_key_reads_all_but_the_secrets_and_keeps_them(ledger: SqlLedger)
 
 
 @pytest.mark.parametrize(("held", "wanted"), [(["a"], ["a", "b"]), ([WORKSPACE], ["b"]), (["a"], [WORKSPACE])])
-def test_locks_are_taken_all_or_none(ledger: SqlLedger, held: list[str], wanted: list[str]) -> None:
+def test_locks_are_taken_all_or_none(ledger: Ledger, held: list[str], wanted: list[str]) -> None:
     with Locks(ledger, "apply site.yml") as first, Locks(ledger, "destroy") as second:
         first.take(held)
         with pytest.raises(LockedError, match=r"@.* \(process \d+\) has locked .* for `apply site.yml` since 2"):
@@ -124,7 +123,7 @@ def test_locks_are_taken_all_or_none(ledger: SqlLedger, held: list[str], wanted:
         pytest.param(True, 100, True, id="a process elsewhere is waited for"),
     ],
 )
-def test_which_holders_a_lock_waits_for(ledger: SqlLedger, *, elsewhere: bool, lease: float, waits: bool) -> None:
+def test_which_holders_a_lock_waits_for(ledger: Ledger, *, elsewhere: bool, lease: float, waits: bool) -> None:
     with subprocess.Popen(["true"]) as ended:
         holder = replace(Locks(ledger, "apply").holder, pid=ended.pid)
     ledger.lock(["a"], replace(holder, space="elsewhere") if elsewhere else holder, lease)
@@ -136,7 +135,7 @@ def test_which_holders_a_lock_waits_for(ledger: SqlLedger, *, elsewhere: bool, l
         assert (bool(told), ledger.renew(holder.id, 9), ledger.renew(locks.holder.id, 9)) == (waits, False, True)
 
 
-def test_push_takes_only_a_whole_and_current_pull(ledger: SqlLedger, tmp_path: Path) -> None:
+def test_push_takes_only_a_whole_and_current_pull(ledger: Ledger, tmp_path: Path) -> None:
     with closing(ledger_at(tmp_path / "source.db")) as source, closing(ledger_at(tmp_path / "foreign.db")) as foreign:
         Writer(source, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, kept={"content": "old"})])
         foreign.write(Transaction(put=[ENTRY]))
@@ -159,7 +158,7 @@ def test_push_takes_only_a_whole_and_current_pull(ledger: SqlLedger, tmp_path: P
     assert pulled(ledger)[1:] == others[1:]
 
 
-def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: SqlLedger) -> None:
+def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: Ledger) -> None:
     ledger.write(Transaction(put=[ENTRY]))
     database, step = ledger.database, "CREATE TABLE later (data {bytes})"
     with pytest.raises(LedgerError):
@@ -196,9 +195,9 @@ def test_a_bad_location_is_explained_without_its_password(location: str) -> None
     assert "hunter2" not in str(raised.value)
 
 
-def test_the_longest_names_fit_into_an_index(ledger: SqlLedger) -> None:
+def test_the_longest_names_fit_into_an_index(ledger: Ledger) -> None:
     text = "".join(map(chr, random.Random(1).sample(range(0x20000, 0x2A000), 1000)))  # four bytes each
     scope = max((text[-length:] for length in range(1, 600) if is_scope_name(text[-length:])), key=len)
-    entry = Entry(key=Key(scope, "k" * 64, text[:400]))
+    entry = LedgerEntry(key=Key(scope, "k" * 64, text[:400]))
     ledger.write(Transaction(put=[entry]))
     assert list(ledger.entries(scope)) == [entry.key]

@@ -16,13 +16,13 @@ from pyplay.planning.record.machine_identity import machine_identity_of
 from pyplay.source import sealing
 
 if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 KEY = "a key for tests, long enough to be taken"
 FILE = Key("web1", "path", "/etc/app.conf")
 
 
-def ledger_at(location: object, workspace: str = "default", key: str = KEY) -> SqlLedger:
+def ledger_at(location: object, workspace: str = "default", key: str = KEY) -> Ledger:
     """Return a ledger whose secrets a command with `PYPLAY_KEY=key` can read."""
     return connect(str(location), workspace, LedgerKey(partial(sealing.Key, key.encode())))
 

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
     Shape = Callable[[int, str], list[list[dict[str, Any]]]]  # from a size and a prefix for names, each item's report
 
@@ -113,7 +113,7 @@ def rules(*_: Any) -> UndoRule:
     return UndoRule(remove=True, restore=True)
 
 
-def plan_and_prune(ledger: SqlLedger, steps: Sequence[Step]) -> int:
+def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     """Do what a plan with --prune does with `steps`, and return the bytes that it would save or send."""
     entries, plan = ledger.entries("h"), Plan(hosts={"h": HostPlan(steps=tuple(steps))})
     plan, _ = compare_with_ledger(plan, ledger, ())
@@ -137,7 +137,7 @@ def plan_and_prune(ledger: SqlLedger, steps: Sequence[Step]) -> int:
     return len(encode(plan)) + len(pickle.dumps(plan)) + sum(len(json.dumps(_arguments_for(i))) for _, i in calls)
 
 
-def replace_tainted(ledger: SqlLedger, steps: Sequence[Step]) -> None:
+def replace_tainted(ledger: Ledger, steps: Sequence[Step]) -> None:
     """Plan the replacement of all that the first step manages, as after a failure."""
     entries, first = ledger.entries("h"), steps[0]
     orphans = decide(entries.values(), lambda *_: True, PlannedResources(), rules, with_data=False)

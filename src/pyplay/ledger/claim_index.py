@@ -9,7 +9,7 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.drift import names_to_watch
-from pyplay.ledger.model import Claim, Entry
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ class ClaimIndex:
         """All claims."""
         return tuple(self._claims.values())
 
-    def condense(self, entry: Entry, claimant: tuple[str, ...] = ()) -> Entry:
+    def condense(self, entry: LedgerEntry, claimant: tuple[str, ...] = ()) -> LedgerEntry:
         """Return `entry` with only the claim of `claimant`, and stand-ins for all others.
 
         The stand-ins say which attributes any claim watches, and whether all claims are from one run.
@@ -46,7 +46,7 @@ class ClaimIndex:
         own = self._claims.get(claimant)
         return replace(entry, claims=(others, own or others))
 
-    def update(self, entry: Entry, claimant: tuple[str, ...]) -> None:
+    def update(self, entry: LedgerEntry, claimant: tuple[str, ...]) -> None:
         """Take over the claim of `claimant` from a condensed `entry`. If it has changed, it becomes the last."""
         old, new = self._claims.get(claimant), next(claim for claim in entry.claims if claim.claimant == claimant)
         if new is not old:

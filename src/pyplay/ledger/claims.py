@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, watched_groups
-from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Entry, Key, Ownership, Unreadable
+from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
@@ -38,13 +38,13 @@ def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | Non
     return None if attributes is None else {name: value for name, value in attributes.items() if name != FILE_CONTENT}
 
 
-def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> Entry:
+def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int) -> LedgerEntry:
     """Return `entry` updated with `report`. The result equals `entry` if the report contains nothing new.
 
     `order` becomes the `Claim.order` of a new claim. The claims of other tasks may be stand-ins (see `claim_index.py`).
     """
     resource = report.resource
-    entry = entry or Entry(key=report.key, attributes=own_attributes(resource.before))
+    entry = entry or LedgerEntry(key=report.key, attributes=own_attributes(resource.before))
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
         # The resource that pyplay created had disappeared, so someone else created the present one.
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
@@ -63,14 +63,14 @@ def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> E
     )
 
 
-def _still_secret(entry: Entry) -> Collection[str]:
+def _still_secret(entry: LedgerEntry) -> Collection[str]:
     """Return the secret attributes of `entry`. If a host has invented very many, omit those that it no longer has."""
     if len(entry.secret) <= _MAX_SECRET_NAMES:
         return entry.secret
     return {IDENTITY, SELECTOR, *DIGESTS, *(entry.attributes or ()), *(entry.original or ())}.intersection(entry.secret)
 
 
-def _after_first_change(entry: Entry, report: Report, run: str) -> Entry:
+def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerEntry:
     """Return `entry` with its ownership and original state set, now that pyplay has changed the resource.
 
     Drift is never part of the original state, because reverting the change would bring it back. An update or
@@ -96,7 +96,7 @@ def _after_first_change(entry: Entry, report: Report, run: str) -> Entry:
 
 
 def _without_drift(
-    entry: Entry, before: Mapping[str, Any] | None, after: Mapping[str, Any], watched: Collection[str]
+    entry: LedgerEntry, before: Mapping[str, Any] | None, after: Mapping[str, Any], watched: Collection[str]
 ) -> Mapping[str, Any] | None:
     """Return the state `before` a change, with the recorded values instead of those that have drifted.
 
@@ -117,7 +117,7 @@ def _without_drift(
     return original
 
 
-def undo_data_without_drift(previous: Entry, resource: Resource, older: Mapping[str, Any]) -> dict[str, Any]:
+def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Mapping[str, Any]) -> dict[str, Any]:
     """Return the undo data of a change to an adopted resource, without whatever would bring drift back.
 
     `previous` is the entry before the change, and `older` is its undo data.
@@ -137,7 +137,7 @@ def undo_data_without_drift(previous: Entry, resource: Resource, older: Mapping[
     return kept
 
 
-def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | None:
+def _updated_attributes(entry: LedgerEntry, report: Report) -> Mapping[str, Any] | None:
     resource, after = report.resource, own_attributes(report.resource.after)
     if after is None or entry.attributes is None or resource.change not in (Change.NONE, Change.UPDATE):
         return after
@@ -158,7 +158,7 @@ def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | Non
     return merged if merged == after else merged_or_latest(merged, after)
 
 
-def _updated_claims(entry: Entry, report: Report, run: str, order: int) -> tuple[Claim, ...]:
+def _updated_claims(entry: LedgerEntry, report: Report, run: str, order: int) -> tuple[Claim, ...]:
     """Return the entry's claims with the reported claim added or updated. The most recent claim comes last."""
     claimant = report.claim.claimant
     old = next((claim for claim in entry.claims if claim.claimant == claimant), None)
@@ -179,6 +179,6 @@ def _keep_protection(claim: Claim, old: Claim | None) -> Claim:
     return replace(claim, lifecycle={"prevent_destroy": True, "place": old.lifecycle.get("place"), **claim.lifecycle})
 
 
-def only_claimant(entry: Entry, claim: Claim) -> Entry:
+def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
     """Return `entry` with only the claim from the same task, host and loop item as `claim`."""
     return replace(entry, claims=tuple(other for other in entry.claims if other.claimant == claim.claimant))

@@ -14,15 +14,16 @@ import hashlib
 import json
 import sys
 import zlib
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.model import IDENTITY, ON_DESTROY, ChangeRecord, Claim, Entry, Key, Ownership, Unreadable
+from pyplay.ledger.model import IDENTITY, ON_DESTROY, ChangeRecord, Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.ledger.key import LedgerKey
     from pyplay.source.shapes import JsonObject, ModuleOptions
 
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
@@ -55,26 +56,10 @@ _SENSITIVE_FIELDS = ("address", "item", "name", "title", "route", "lifecycle", "
 _ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
-class Cipher(Protocol):
-    """Encrypts and signs data with the ledger's key."""
-
-    def digest(self, data: bytes) -> str:
-        """Return the HMAC of `data`."""
-        ...
-
-    def encrypt(self, data: bytes) -> bytes:
-        """Return `data` encrypted and authenticated."""
-        ...
-
-    def decrypt(self, encrypted: bytes) -> bytes | None:
-        """Return the decrypted data, or None if it was encrypted with another key."""
-        ...
-
-
 class RowCodec:
     """Encodes and decodes rows. `key` is not used until a secret value or a keyed digest is needed."""
 
-    def __init__(self, key: Cipher) -> None:
+    def __init__(self, key: LedgerKey) -> None:
         self._key = key
 
     def digest(self, value: Any, *, secret: bool) -> str:
@@ -132,7 +117,7 @@ class RowCodec:
         """Whether a blob from `content` was encrypted with this key."""
         return self._key.decrypt(blob.partition(b"\n")[2] if blob.startswith(_IN_CLEAR) else blob) is not None
 
-    def entry(self, entry: Entry) -> tuple[str, dict[str, Any]]:
+    def entry(self, entry: LedgerEntry) -> tuple[str, dict[str, Any]]:
         """Return the name under which `entry` is stored within its scope and kind, and its body.
 
         If the resource's identity is secret, the name is a placeholder, and the real identity is encrypted in the body.
@@ -175,14 +160,14 @@ class RowCodec:
             fields["along"] = tuple(ResourceId(*item) for item in fields["along"])
         return Claim(**fields)
 
-    def read_entry(self, key: Key, body: JsonObject, version: int = 0) -> Entry:
+    def read_entry(self, key: Key, body: JsonObject, version: int = 0) -> LedgerEntry:
         """Return the entry that is stored under `key`."""
         secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
         if "identity" in body:
             alias, decrypted = key.identity, self._decrypt(body["identity"])
             identity, needs = (alias + decrypted.sealed, ()) if isinstance(decrypted, Unreadable) else decrypted
             key = key._replace(identity=identity)
-        return Entry(
+        return LedgerEntry(
             key=key,
             ownership=_OWNERSHIPS[body["ownership"]],
             attributes=self._decrypt_members(body["attributes"], secret),

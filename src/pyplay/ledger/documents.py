@@ -20,7 +20,8 @@ from pyplay.source.user import who_am_i
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.ledger.base import Ledger, Transaction
+    from pyplay.ledger.model import Transaction
+    from pyplay.ledger.store.sql import Ledger
 
 RUN = "run"
 """One document per run, with `stack`, `operation`, `who` and `began`. It may name its `project` and `directory`.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.model import Entry, Key, Unreadable
+from pyplay.ledger.model import Key, LedgerEntry, Unreadable
 from pyplay.ledger.resources.model import FILE_CONTENT, text_digest
 from pyplay.ledger.resources.undo import PARTS
 from pyplay.source.booleans import read_boolean
@@ -100,7 +100,7 @@ def is_pinned(args: ModuleOptions) -> bool:
     return args.get("state") == "latest" or "version" in args or any("=" in str(value) for value in args.values())
 
 
-def drifted_attributes(entry: Entry, actual: Mapping[str, Any] | None) -> list[str]:
+def drifted_attributes(entry: LedgerEntry, actual: Mapping[str, Any] | None) -> list[str]:
     """Return the managed attributes whose `actual` values differ from those that were applied."""
     if entry.attributes is None or actual is None:
         return [] if entry.attributes is actual else [EXISTS]
@@ -111,7 +111,7 @@ def drifted_attributes(entry: Entry, actual: Mapping[str, Any] | None) -> list[s
     return sorted(name for name in names & applied.keys() & actual.keys() if applied[name] != actual[name])
 
 
-def contents_by_stack(entry: Entry, arguments: Callable[[str], Mapping[str, Any] | None]) -> dict[str, str]:
+def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str, Any] | None]) -> dict[str, str]:
     """Return what each stack last asked a file, or a part of one, to hold. `arguments` is `Ledger.arguments`."""
     contents: dict[str, str] = {}
     for claim in entry.claims:
@@ -124,9 +124,9 @@ def contents_by_stack(entry: Entry, arguments: Callable[[str], Mapping[str, Any]
 
 
 def is_put_back(
-    entry: Entry,
+    entry: LedgerEntry,
     actual: Mapping[str, Any] | None,
-    entries: Mapping[Key, Entry],
+    entries: Mapping[Key, LedgerEntry],
     arguments: Callable[[str], Mapping[str, Any] | None],
 ) -> bool:
     """Whether the lines that the task of `entry` removes are exactly those that other tasks add to the same file.
@@ -150,7 +150,7 @@ def is_put_back(
     return bool(lines) and text_digest("\n".join(lines)) == actual.get("content")
 
 
-def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -> str:
+def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: bool) -> str:
     """Return why a plan changes `resource`, or "" if the ledger has too little information.
 
     The cause is `drift` if the host has changed, `wanted` if the playbook has changed, or `both`. `same_arguments` says

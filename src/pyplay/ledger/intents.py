@@ -14,13 +14,12 @@ import json
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.machines import admitted
-from pyplay.ledger.model import ChangeRecord, Claim, Document, Entry, Key
+from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.writer import Writer, store_undo_data
 from pyplay.source.prefixes import short_name
@@ -29,7 +28,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
 
 
 _PAGE_SIZE = 16
@@ -41,7 +40,7 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
     """Return the intent for a planned change. The call's arguments and undo data are added to `transaction`."""
     resource = report.resource
     transaction.blobs[report.claim.arguments] = report.blob
-    entry = Entry(
+    entry = LedgerEntry(
         key=report.key,
         attributes=own_attributes(resource.after),
         needs=resource.needs,
@@ -134,7 +133,7 @@ def _settle_run(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, 
 def _completed_changes(
     ledger: Ledger,
     intents: Sequence[ChangeRecord],
-    entries: Mapping[Key, Entry],
+    entries: Mapping[Key, LedgerEntry],
     observed: Mapping[Key, Mapping[str, Any] | None],
 ) -> Iterator[Report]:
     """Yield a report for each resource whose intended change was carried out.
@@ -188,7 +187,7 @@ def _differs(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) 
     return any(after.get(name, value) != value for name, value in before.items())
 
 
-def _matches_intent(intent: Entry, actual: Mapping[str, Any] | None, *, edited: bool) -> bool:
+def _matches_intent(intent: LedgerEntry, actual: Mapping[str, Any] | None, *, edited: bool) -> bool:
     """Whether the change that `intent` announces has produced the `actual` state, as far as anyone can tell.
 
     Files are written atomically, so type, target and content must match. A crash may have left the mode or owner unset,

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class LedgerKey:
-    """Encrypts and signs the ledger's data (see `codec.Cipher`). The user's key is loaded on first use."""
+    """Encrypts and signs the ledger's data. The user's key is loaded on first use."""
 
     def __init__(self, load: Callable[[], Key]) -> None:
         self._load = load

@@ -20,7 +20,7 @@ from pyplay.source.user import who_am_i
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
 
 WORKSPACE = "*"
 """The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""

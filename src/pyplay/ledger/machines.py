@@ -21,9 +21,8 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import INTENT, MACHINE, VOID
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import Key, Transaction
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -31,6 +30,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Claim
+    from pyplay.ledger.store.sql import Ledger
 
     Machine = Mapping[str, Any]  # a machine identity, or a record: the body of a `documents.MACHINE`
 

@@ -24,13 +24,13 @@ if TYPE_CHECKING:
 CONTROLLER = "localhost"
 """The scope of everything that runs over the local connection."""
 IDENTITY = "(identity)"
-"""The marker in `Entry.secret` for a resource whose name is secret."""
+"""The marker in `LedgerEntry.secret` for a resource whose name is secret."""
 
 SECRET_TEXT, PLAIN_TEXT = "(secret text)", "(plain text)"
-"""The markers in `Entry.secret` that say whether a file with a secret digest was given text that must not be shown."""
+"""The markers in `LedgerEntry.secret` for whether a file with a secret digest got text that must not be shown."""
 
 SELECTOR = "(selector)"
-"""The marker in `Entry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
+"""The marker in `LedgerEntry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
 
 
 ENVIRONMENT = "_environment"
@@ -158,7 +158,7 @@ class Claim:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Entry:
+class LedgerEntry:
     """One resource, with all its claims.
 
     Attributes:
@@ -234,8 +234,8 @@ class ChangeRecord:
     """
 
     change: Change
-    entry: Entry
-    previous: Entry | None = None
+    entry: LedgerEntry
+    previous: LedgerEntry | None = None
     before: Mapping[str, Any] | None = None
     kept: str = ""
 
@@ -270,3 +270,24 @@ class Holder:
     pid: int
     operation: str
     since: str
+
+
+@dataclass(slots=True, kw_only=True)
+class Transaction:
+    """The writes of one transaction.
+
+    Attributes:
+        put: The entries and documents to store. Each carries the version that was read, to detect conflicts.
+        remove: The entries and documents to delete. They are deleted before `put` is stored.
+        changes: The records to append to the history. Each belongs to the run that `record.entry.run` names.
+        blobs: The results of `RowCodec.arguments` and `RowCodec.content`, by digest.
+        removed_blobs: The digests of the blobs to delete. Nothing else may refer to them.
+        durable: Whether the write must survive a power cut. Otherwise it only survives a crash of the process.
+    """
+
+    put: list[LedgerEntry | Document] = field(default_factory=list["LedgerEntry | Document"])
+    remove: list[LedgerEntry | Document] = field(default_factory=list["LedgerEntry | Document"])
+    changes: list[ChangeRecord] = field(default_factory=list["ChangeRecord"])
+    blobs: dict[str, bytes] = field(default_factory=dict[str, bytes])
+    removed_blobs: list[str] = field(default_factory=list[str])
+    durable: bool = False

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.ledger.model import ChangeRecord, Claim, Entry, Key, Ownership
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
@@ -73,7 +73,7 @@ def apply_moves(name: str, kind: str, moves: Iterable[Move]) -> str:
     return name
 
 
-def move_entry(entry: Entry, moves: Sequence[Move]) -> Entry:
+def move_entry(entry: LedgerEntry, moves: Sequence[Move]) -> LedgerEntry:
     """Return `entry` with the new names. Its version is unchanged."""
     key = Key(apply_moves(entry.key.scope, "host", moves), *_move_id(entry.key.id, moves))
     claims = _distinct(_move_claim(claim, moves) for claim in entry.claims)
@@ -86,7 +86,7 @@ def move_change(record: ChangeRecord, moves: Sequence[Move]) -> ChangeRecord:
     return replace(record, entry=move_entry(record.entry, moves), previous=previous)
 
 
-def merge_entries(older: Entry, newer: Entry) -> Entry:
+def merge_entries(older: LedgerEntry, newer: LedgerEntry) -> LedgerEntry:
     """Merge the two entries of a resource that was recorded under both its old and its new name."""
     first = newer if older.ownership is Ownership.OBSERVED else older
     return replace(

@@ -11,9 +11,9 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import INTENT, PROJECTS, update
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Transaction
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 
@@ -23,6 +23,8 @@ with late_modules("pyplay.ledger.intents"):  # not needed by a project that alre
 if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
+
+    from pyplay.ledger.store.sql import Ledger
 
 _ROOT_NAMES = ("ansible.cfg", ".git")
 _MAX_PROJECTS = 100  # for each stack; a CI system without git may give every job a new path

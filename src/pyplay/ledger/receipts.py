@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Entry
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.source.shapes import ModuleOptions
 
 _SCALARS = frozenset({bool, int, type(None)})
@@ -56,7 +56,7 @@ def _tagged(value: Any) -> str:
     return f"\1{value if value.__class__ in _SCALARS else _dumps(value)}"
 
 
-def valid_receipts(entry: Entry) -> str:
+def valid_receipts(entry: LedgerEntry) -> str:
     """Return the valid receipts of `entry`, separated by spaces.
 
     A receipt is valid if repeating its call without a change would leave the entry as it is.

@@ -14,13 +14,13 @@ from pyplay.ledger.resources.model import DIGESTS
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.ledger.model import Claim, Entry
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
 
 ENCRYPTED = "(sealed)"
 
 
-def attributes_of(entry: Entry, attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
+def attributes_of(entry: LedgerEntry, attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
     """Return `attributes` with the secret values hidden. Digests are hidden too, since they may reveal secrets."""
     hidden = {*entry.secret, *DIGESTS}
     if attributes is None:
@@ -28,7 +28,7 @@ def attributes_of(entry: Entry, attributes: Mapping[str, Any] | None) -> dict[st
     return {name: "(not shown)" if name in hidden else value for name, value in attributes.items()}
 
 
-def summary_of(entry: Entry) -> dict[str, Any]:
+def summary_of(entry: LedgerEntry) -> dict[str, Any]:
     """Return an entry's summary for listings."""
     flags = {"absent": entry.attributes is None, "tainted": entry.tainted, "accepted": entry.accepted}
     return {
@@ -39,7 +39,7 @@ def summary_of(entry: Entry) -> dict[str, Any]:
     }
 
 
-def details_of(ledger: SqlLedger, entry: Entry) -> dict[str, Any]:
+def details_of(ledger: Ledger, entry: LedgerEntry) -> dict[str, Any]:
     """Return everything about an entry that may be shown."""
     summary = summary_of(entry)
     if not entry.is_readable or (entry.kept and is_original_lost(ledger.content(entry.kept))):
@@ -55,7 +55,7 @@ def details_of(ledger: SqlLedger, entry: Entry) -> dict[str, Any]:
     }
 
 
-def _claim(ledger: SqlLedger, claim: Claim) -> dict[str, Any]:
+def _claim(ledger: Ledger, claim: Claim) -> dict[str, Any]:
     arguments, secret = ledger.codec.read_arguments(ledger.blob(claim.arguments) or b"[{},[]]")
     return {
         "address": claim.shown,

@@ -13,8 +13,9 @@ from pyplay.ledger.resources.kept import REFERENCE
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.ledger.base import Ledger, Transaction
     from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.model import Transaction
+    from pyplay.ledger.store.sql import Ledger
 
 _MAX_INLINE = 256  # characters
 

@@ -12,14 +12,13 @@ import time
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.edit_chain import EditChain
 from pyplay.ledger.machines import admitted
-from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key, Ownership
+from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, without_secrets
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
@@ -28,6 +27,8 @@ from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
+
+    from pyplay.ledger.store.sql import Ledger
 
 
 def store_undo_data(
@@ -99,11 +100,11 @@ class Writer:
                 for inner in paths.take(_place(key) + "/") if _removes_tree(report.resource) else ():
                     entries[inner] = replace(entries[inner], attributes=None)
         entries |= {key: replace(entries[key], claims=index.claims) for key, index in indexes.items()}
-        changed: list[Entry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
+        changed: list[LedgerEntry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
         transaction.put.extend(changed)
         return transaction
 
-    def _read(self, reports: Sequence[Report]) -> dict[Key, Entry]:
+    def _read(self, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
         """Read the entries that `reports` may change. The result may include other entries, too."""
         keys = {key for report in reports for key in (report.key, file_of(report)) if key}
         secret_keys = {
@@ -122,7 +123,7 @@ class Writer:
             self._hidden[key.scope].add(key)
         return stored
 
-    def _apply_report(self, previous: Entry | None, report: Report, transaction: Transaction) -> Entry:
+    def _apply_report(self, previous: LedgerEntry | None, report: Report, transaction: Transaction) -> LedgerEntry:
         self._order = max(self._order + 1, time.time_ns() // 1000)
         entry, resource = apply_report(previous, report, self._run, self._order), report.resource
         if previous is not None and previous.tainted and not report.tainted:
@@ -158,8 +159,8 @@ class Writer:
         return self.credited(user, previous, entry, transaction, changes=resource.changes) if user else entry
 
     def credited(
-        self, user: str, previous: Entry | None, entry: Entry, transaction: Transaction, *, changes: bool
-    ) -> Entry:
+        self, user: str, previous: LedgerEntry | None, entry: LedgerEntry, transaction: Transaction, *, changes: bool
+    ) -> LedgerEntry:
         """Return `entry` with a note that it has become so through the word of `user`, a `Claim.limited_user`.
 
         `changes` is true if that user has reported a change. A removal does not trust such an entry with more rights.
@@ -173,7 +174,7 @@ class Writer:
         merged = merge_undo_data(older, _credit(user, previous, entry, is_first=is_first))
         return replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, transaction))
 
-    def _stays_tainted(self, entry: Entry, report: Report) -> bool:
+    def _stays_tainted(self, entry: LedgerEntry, report: Report) -> bool:
         """Whether a tainted entry stays tainted after a successful `report`.
 
         Another task that merely adjusts the resource, for example its mode, does not repair it.
@@ -189,7 +190,7 @@ class Writer:
         stored = digest and self._ledger.content(digest)
         return with_references(self._ledger.codec, json.loads(stored), transaction) if stored else {}
 
-    def _update_file_content(self, entries: dict[Key, Entry], report: Report) -> None:
+    def _update_file_content(self, entries: dict[Key, LedgerEntry], report: Report) -> None:
         """Keep a file's recorded digest up to date when parts of the file, such as lines, are edited."""
         file, resource = file_of(report), report.resource
         if file is None and report.key.kind == "path" and resource.changes and report.claim.watched:
@@ -208,7 +209,7 @@ class Writer:
             entries[entry.key] = replace(entry, attributes=attributes, secret=secret)
 
 
-def _credit(user: str, previous: Entry | None, entry: Entry, *, is_first: bool) -> dict[str, Any]:
+def _credit(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> dict[str, Any]:
     """Return the undo data that says how the report of `user`, a `Claim.limited_user`, has shaped `entry`.
 
     `is_first` means that the report has supplied the state that a removal returns to.
@@ -225,7 +226,7 @@ def _credit(user: str, previous: Entry | None, entry: Entry, *, is_first: bool) 
     return {"owners" if by_owner and entry.ownership is not Ownership.OBSERVED else "users": [user]}
 
 
-def _has_new_attributes(previous: Entry | None, entry: Entry) -> bool:
+def _has_new_attributes(previous: LedgerEntry | None, entry: LedgerEntry) -> bool:
     """Whether a report has altered what a removal would restore. A file's digest only lets pyplay recognize it."""
     if previous is None:
         return True

@@ -13,13 +13,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.inventory.patterns import select_names
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, drifted_attributes
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
 from pyplay.ledger.machines import known_machines
-from pyplay.ledger.model import Entry, Ownership, Unreadable
+from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.model.steps import CONTROLLER
@@ -33,6 +32,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
@@ -160,7 +160,7 @@ def _machine_report(
     return report
 
 
-def _reason_not_probed(entry: Entry, answer: MachineState) -> str:
+def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:
     """Return why `entry` could not be compared with its host, or "" if it could."""
     if entry.key in answer.unprobed:
         return answer.unprobed[entry.key]
@@ -173,7 +173,7 @@ def _reason_not_probed(entry: Entry, answer: MachineState) -> str:
     return "its content cannot be read" if "content" in watched and "content" not in observed else ""
 
 
-def _with_drift_accepted(entry: Entry, observed: Mapping[str, Any] | None, names: Collection[str]) -> Entry:
+def _with_drift_accepted(entry: LedgerEntry, observed: Mapping[str, Any] | None, names: Collection[str]) -> LedgerEntry:
     """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
     if observed is not None and entry.attributes is not None and "type" not in names:
         observed = {**entry.attributes, **{name: observed[name] for name in names}}
@@ -182,7 +182,7 @@ def _with_drift_accepted(entry: Entry, observed: Mapping[str, Any] | None, names
     return replace(entry, attributes=observed, accepted=True)
 
 
-def _describe_resource(entry: Entry) -> dict[str, Any]:
+def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
     claims = [claim for claim in entry.claims if not claim.implied] or entry.claims
     tasks = dict.fromkeys(claim.shown if claim.secret else claim.title or claim.name for claim in claims)
     scope, kind, identity = entry.shown
@@ -190,7 +190,7 @@ def _describe_resource(entry: Entry) -> dict[str, Any]:
     return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others}
 
 
-def _describe_drift(entry: Entry, observed: Mapping[str, Any] | None, names: Sequence[str]) -> dict[str, Any]:
+def _describe_drift(entry: LedgerEntry, observed: Mapping[str, Any] | None, names: Sequence[str]) -> dict[str, Any]:
     if EXISTS in names:
         return {**_describe_resource(entry), "drift": "gone" if observed is None else "appeared", "attributes": []}
     applied, now = (attributes_of(entry, state) or {} for state in (entry.attributes, observed))

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from pyplay.ledger.machines import aliases
-from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step
@@ -17,12 +17,12 @@ from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.dispositions import PlannedResources, decide
 
 
-def entry(path: str, stack: str = "s", **lifecycle: Any) -> Entry:
+def entry(path: str, stack: str = "s", **lifecycle: Any) -> LedgerEntry:
     claim = Claim(stack=stack, host="h", address=path, lifecycle=lifecycle)
-    return Entry(key=Key("h", "path", path), ownership=Ownership.OWNED, attributes={}, claims=(claim,))
+    return LedgerEntry(key=Key("h", "path", path), ownership=Ownership.OWNED, attributes={}, claims=(claim,))
 
 
-def destroyed(*entries: Entry) -> list[Any]:
+def destroyed(*entries: LedgerEntry) -> list[Any]:
     return decide(
         entries,
         lambda _, claim: claim.stack == "s",
@@ -43,7 +43,7 @@ PROTECTED = entry("/d/f", prevent_destroy=True, place="site.yml:3:5")
         pytest.param(entry("/d/f", destroy=False), ["forget /d/f", "forget /d"], id="destroy is false"),
     ],
 )
-def test_a_directory_goes_only_with_what_it_holds(inner: Entry, dispositions: list[str]) -> None:
+def test_a_directory_goes_only_with_what_it_holds(inner: LedgerEntry, dispositions: list[str]) -> None:
     assert [f"{each.fate} {each.key.identity}" for each in destroyed(entry("/d"), inner)] == dispositions
 
 

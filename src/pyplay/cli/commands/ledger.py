@@ -24,7 +24,7 @@ from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
 from pyplay.ledger import locks as ledger_locks
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import Entry, Ownership
+from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
@@ -40,7 +40,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
     Subcommand = Callable[..., None]
@@ -81,19 +81,19 @@ def _print_line(line: str) -> None:
     sys.stdout.write(one_line(line) + "\n")
 
 
-def _check_exists(ledger: SqlLedger) -> None:
+def _check_exists(ledger: Ledger) -> None:
     if not ledger.lineage():
         message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
         raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
 
 
-def _print_entries(verb: str, entries: Iterable[Entry]) -> None:
+def _print_entries(verb: str, entries: Iterable[LedgerEntry]) -> None:
     for entry in entries:
         _print_line(f"{verb} {entry.shown}")
 
 
 @_subcommand("list", _JSON, OF_STACK, [click.argument("keys", nargs=-1, metavar="[KEY]...")])
-def list_entries(project: Project, ledger: SqlLedger, *, keys: Sequence[str], as_json: bool) -> None:
+def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool) -> None:
     """List resources: whether they are owned, adopted or observed, and which stacks claim them."""
     stack = project.request.stack
     planned = [
@@ -108,7 +108,7 @@ def list_entries(project: Project, ledger: SqlLedger, *, keys: Sequence[str], as
 
 
 @_subcommand("show", _JSON, _KEYS)
-def show(project: Project, ledger: SqlLedger, *, keys: Sequence[str], as_json: bool) -> None:
+def show(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool) -> None:
     """Show resources with their attributes and claims."""
     entries = list(editing.matching_entries(ledger, keys, project.request.stack))
     editing.check_each_matches(entries, keys)
@@ -119,7 +119,7 @@ def show(project: Project, ledger: SqlLedger, *, keys: Sequence[str], as_json: b
 
 
 @_subcommand("runs", _JSON, OF_STACK)
-def runs(project: Project, ledger: SqlLedger, *, as_json: bool) -> None:
+def runs(project: Project, ledger: Ledger, *, as_json: bool) -> None:
     """List the recorded runs, oldest first."""
     for run in ledger.documents(RUN):
         body = run.body
@@ -130,14 +130,14 @@ def runs(project: Project, ledger: SqlLedger, *, as_json: bool) -> None:
 
 
 @_subcommand("workspaces")
-def workspaces(_project: Project, ledger: SqlLedger) -> None:
+def workspaces(_project: Project, ledger: Ledger) -> None:
     """List the workspaces. A workspace is created when it is first written to."""
     for name in ledger.workspaces():
         _print_line(f"{'*' if name == ledger.workspace else ' '} {name}")
 
 
 @_subcommand("mv", LOCK, [click.argument("old"), click.argument("new")])
-def move(project: Project, ledger: SqlLedger, *, old: str, new: str) -> None:
+def move(project: Project, ledger: Ledger, *, old: str, new: str) -> None:
     """Rename a host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY."""
     moved = MovedLedger(ledger, [move_of(old, new)])
     with locks_of(project, ledger, "ledger mv") as locks:
@@ -152,10 +152,10 @@ def move(project: Project, ledger: SqlLedger, *, old: str, new: str) -> None:
 
 
 @_subcommand("own", LOCK, _KEYS)
-def own(project: Project, ledger: SqlLedger, *, keys: Sequence[str]) -> None:
+def own(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
     """Treat resources as created by pyplay, so that --prune and destroy remove them."""
 
-    def make_owned(entry: Entry) -> Entry:
+    def make_owned(entry: LedgerEntry) -> LedgerEntry:
         is_owned = entry.ownership is Ownership.OWNED
         return entry if is_owned else replace(entry, ownership=Ownership.OWNED, original=None, kept="")
 
@@ -163,7 +163,7 @@ def own(project: Project, ledger: SqlLedger, *, keys: Sequence[str]) -> None:
 
 
 @_subcommand("untaint", LOCK, _KEYS)
-def untaint(project: Project, ledger: SqlLedger, *, keys: Sequence[str]) -> None:
+def untaint(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
     """Clear the taint that a failed change left on resources."""
     _print_entries(
         "Untainted", editing.edit(project, ledger, keys, "untaint", lambda entry: replace(entry, tainted=False))
@@ -171,20 +171,20 @@ def untaint(project: Project, ledger: SqlLedger, *, keys: Sequence[str]) -> None
 
 
 @_subcommand("rebind", LOCK, [click.argument("hosts", nargs=-1, required=True)])
-def rebind(project: Project, ledger: SqlLedger, *, hosts: Sequence[str]) -> None:
+def rebind(project: Project, ledger: Ledger, *, hosts: Sequence[str]) -> None:
     """Accept a new address and host key for each host, the next time that it answers with its recorded machine id."""
     editing.rebind(project, ledger, hosts)
     _print_line(f"The next run binds {', '.join(hosts)} again")
 
 
 @_subcommand("forget", LOCK, _KEYS)
-def forget(project: Project, ledger: SqlLedger, *, keys: Sequence[str]) -> None:
+def forget(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
     """Drop resources from the ledger, and leave them on their hosts. With --stack, drop only its claims."""
     _print_entries("Forgot", editing.forget(project, ledger, keys))
 
 
 @_subcommand("adopt-key", LOCK)
-def adopt_key(project: Project, ledger: SqlLedger) -> None:
+def adopt_key(project: Project, ledger: Ledger) -> None:
     """Use your key from now on, after the workspace's key was lost. What the old key has encrypted stays unreadable."""
     _check_exists(ledger)
     with locks_of(project, ledger, "ledger adopt-key") as locks:
@@ -196,7 +196,7 @@ def adopt_key(project: Project, ledger: SqlLedger) -> None:
 
 
 @_subcommand("pull")
-def pull(_project: Project, ledger: SqlLedger) -> None:
+def pull(_project: Project, ledger: Ledger) -> None:
     """Write the whole workspace to standard output, for a backup or for `push`. Secrets stay encrypted."""
     _check_exists(ledger)
     with tempfile.TemporaryFile("w+") as spool:  # so that a slow pipe does not block the ledger's writers
@@ -209,7 +209,7 @@ _FORCE = o.option("--force", is_flag=True, help="Overwrite a newer or unrelated 
 
 
 @_subcommand("push", LOCK, [_FORCE, click.argument("file", type=click.File("rb"))])
-def push(project: Project, ledger: SqlLedger, *, file: IO[bytes], force: bool) -> None:
+def push(project: Project, ledger: Ledger, *, file: IO[bytes], force: bool) -> None:
     """Replace the workspace with a FILE that `pull` wrote; - is standard input."""
     with tempfile.TemporaryFile() as spool, locks_of(project, ledger, "ledger push") as locks:
         shutil.copyfileobj(file, spool)
@@ -220,7 +220,7 @@ def push(project: Project, ledger: SqlLedger, *, file: IO[bytes], force: bool) -
 
 
 @_subcommand("unlock", [click.argument("holder_id", required=False, metavar="[ID]")])
-def unlock(_project: Project, ledger: SqlLedger, *, holder_id: str | None) -> None:
+def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
     """Release the locks of a dead process. Without an ID, list the lock holders."""
     locks = ledger.locks()
     holders = sorted({holder.id for holder in locks.values()})

@@ -20,7 +20,7 @@ from pyplay.ledger.receipts import valid_receipts
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 FORMAT = 2
 
@@ -34,7 +34,7 @@ _TABLES = {  # to limit memory use, rows are read in groups with the same value 
 _ROWS_PER_INSERT = 500
 
 
-def pull(ledger: SqlLedger, file: IO[str]) -> None:
+def pull(ledger: Ledger, file: IO[str]) -> None:
     """Write a consistent dump of the workspace. Raises LedgerError."""
     count = 0
     with ledger.database.transaction():
@@ -47,7 +47,7 @@ def pull(ledger: SqlLedger, file: IO[str]) -> None:
     file.write(dumps({"rows": count}) + "\n")
 
 
-def _rows(ledger: SqlLedger, table: str) -> Iterator[tuple[Any, ...]]:
+def _rows(ledger: Ledger, table: str) -> Iterator[tuple[Any, ...]]:
     columns, query, source = _TABLES[table], ledger.database.query, f"FROM pyplay_{table} WHERE workspace = ?"
     for (value,) in sorted(query(f"SELECT DISTINCT {columns[0]} {source}", ledger.workspace)):
         yield from sorted(query(f"SELECT {', '.join(columns)} {source} AND {columns[0]} = ?", ledger.workspace, value))
@@ -61,7 +61,7 @@ def _from_json(column: str, value: Any) -> Any:
     return dumps(value) if column == "body" else base64.b64decode(value) if column == "data" else value
 
 
-def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False) -> None:
+def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -> None:
     """Atomically replace the workspace with a dump from `pull`. Raises LedgerError if the dump is damaged.
 
     Unless `force` is true, LedgerError is also raised in these cases:
@@ -87,7 +87,7 @@ def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False
         raise LedgerError.of("bad-ledger-file", message, help="pull it again") from error
 
 
-def _check_header(ledger: SqlLedger, header: Any, *, force: bool) -> None:
+def _check_header(ledger: Ledger, header: Any, *, force: bool) -> None:
     if header["pyplay_ledger"] not in range(1, FORMAT + 1):
         raise LedgerError.of(
             "bad-ledger-file", "this version of pyplay does not support the file's format", help="upgrade pyplay"
@@ -99,7 +99,7 @@ def _check_header(ledger: SqlLedger, header: Any, *, force: bool) -> None:
         raise LedgerError.of("ledger-older", "the ledger has changed since the file was pulled", help=hint)
 
 
-def _validate_rows(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
+def _validate_rows(ledger: Ledger, rows: Iterable[Any]) -> Iterator[Any]:
     """Yield the rows of a dump, up to the final line with the count.
 
     Raises ValueError if rows are missing. An invalid entry raises whatever error decoding it causes.
@@ -114,7 +114,7 @@ def _validate_rows(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
     raise ValueError("the count is missing")
 
 
-def _insert(ledger: SqlLedger, table: str, rows: Iterator[Any]) -> None:
+def _insert(ledger: Ledger, table: str, rows: Iterator[Any]) -> None:
     columns = _TABLES[table]
     while chunk := list(islice(rows, _ROWS_PER_INSERT)):
         values = [(ledger.workspace, *(_from_json(name, row[name]) for name in columns)) for row in chunk]

@@ -1,7 +1,6 @@
 """A view of the ledger with pending moves (renames) applied.
 
 A plan can thus show the effect of `moved` without writing anything. The moves are stored just before the first write.
-`base.py` explains the ledger's terms.
 """
 
 from __future__ import annotations
@@ -9,31 +8,30 @@ from __future__ import annotations
 import shlex
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.documents import MACHINE, MOVES, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_proven, merged, renamed
-from pyplay.ledger.model import Document
+from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
-from pyplay.ledger.store.sql import SqlLedger
+from pyplay.ledger.store.sql import Ledger
 from pyplay.source.timed_names import timed_name
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from pyplay.ledger.model import Entry, Key
+    from pyplay.ledger.model import Key, LedgerEntry
 
 
-class MovedLedger(SqlLedger):
+class MovedLedger(Ledger):
     """Wraps a ledger, and shows it as it will be after the moves have been made.
 
     Each row already has the version that it will have then. Raises LedgerError if a move would merge the entries of
     two different machines.
     """
 
-    def __init__(self, stored: SqlLedger, moves: Sequence[Move]) -> None:
+    def __init__(self, stored: Ledger, moves: Sequence[Move]) -> None:
         super().__init__(stored.database, stored.workspace, stored.codec)
         self._stored, self._moves, self._moves_stored = stored, moves, False
         for old in (move.old for move in moves if move.kind == "host"):
@@ -58,17 +56,17 @@ class MovedLedger(SqlLedger):
         scopes = (scope for name in self._stored_names(stack or "", "stack") for scope in self._stored.scopes(name))
         return sorted({apply_moves(scope, "host", self._moves) for scope in scopes})
 
-    def entries(self, scope: str) -> dict[Key, Entry]:
+    def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope, including those that move into it."""
         return self._stored.entries(scope) if self._moves_stored else self._before_and_after(scope)[1]
 
-    def _before_and_after(self, scope: str) -> tuple[dict[Key, Entry], dict[Key, Entry]]:
+    def _before_and_after(self, scope: str) -> tuple[dict[Key, LedgerEntry], dict[Key, LedgerEntry]]:
         """Return the entries of a scope before and after the moves."""
         stored = {
             key: item for name in self._stored_names(scope, "host") for key, item in self._stored.entries(name).items()
         }
         pairs = [(key, move_entry(entry, self._moves)) for key, entry in stored.items()]
-        entries: dict[Key, Entry] = {}
+        entries: dict[Key, LedgerEntry] = {}
         # Renamed entries go first. If an entry already exists under the new name, it is then merged in as the newer.
         for _, entry in sorted(pairs, key=lambda pair: pair[0] == pair[1].key):
             entries[entry.key] = merge_entries(entries[entry.key], entry) if entry.key in entries else entry
@@ -77,11 +75,11 @@ class MovedLedger(SqlLedger):
                 entries[key] = replace(entry, version=stored[key].version + 1 if key in stored else 1)
         return stored, entries
 
-    def tainted_or_protected(self, scope: str) -> dict[Key, Entry]:
+    def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
         """See `Ledger`."""
         return self._stored.tainted_or_protected(scope) if self._moves_stored else self.entries(scope)
 
-    def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
+    def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
         """Return the entries of these keys."""
         if self._moves_stored:
             return self._stored.find(keys)

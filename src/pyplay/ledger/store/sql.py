@@ -1,7 +1,4 @@
-"""The implementation of `Ledger`, in SQL that works on both SQLite and PostgreSQL.
-
-`base.py` documents the interface and its terms.
-"""
+"""The ledger, in SQL that works on both SQLite and PostgreSQL. `ledger/model.py` explains its terms."""
 
 # ruff: noqa: S608  # only constants are formatted into statements
 from __future__ import annotations
@@ -15,13 +12,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import WORKSPACE
-from pyplay.ledger.model import ChangeRecord, Document, Entry, Holder, Key, Unreadable
+from pyplay.ledger.model import ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
 from pyplay.ledger.receipts import recorded_calls, valid_receipts
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
-    from pyplay.ledger.base import Transaction
+    from pyplay.ledger.model import Transaction
     from pyplay.ledger.store.database import Database
 
 _MAX_NAME_LENGTH = 400  # characters; PostgreSQL cannot index much more
@@ -44,8 +41,11 @@ _DOCUMENTS = _Table(
 )
 
 
-class SqlLedger:
-    """One workspace in `database`. See `base.Ledger`."""
+class Ledger:
+    """One workspace, which is an independent namespace within `database`.
+
+    The object can be pickled, and can be used after a fork. Any method may raise LedgerError.
+    """
 
     def __init__(self, database: Database, workspace: str, codec: RowCodec) -> None:
         self.database, self.workspace, self.codec = database, workspace, codec
@@ -59,7 +59,7 @@ class SqlLedger:
         return sorted(name for (name,) in self.database.query("SELECT workspace FROM pyplay_workspaces"))
 
     def lineage(self) -> str:
-        """Return the workspace's random id, or "" if it was never written to."""
+        """Return the random id that the workspace got at its first write, or "" if it was never written to."""
         return next((lineage for (lineage,) in self._select("lineage", "workspaces")), "")
 
     def serial(self) -> int:
@@ -71,17 +71,20 @@ class SqlLedger:
         used = "(SELECT 1 FROM pyplay_entries e WHERE e.workspace = s.workspace AND e.scope = s.scope LIMIT 1) = 1"
         return sorted(scope for (scope,) in self._select("scope", "stacks s", f"AND stack = ? AND {used}", stack or ""))
 
-    def entries(self, scope: str) -> dict[Key, Entry]:
+    def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return all entries of a scope."""
         return self._decode_rows(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
 
-    def tainted_or_protected(self, scope: str) -> dict[Key, Entry]:
-        """See `Ledger`. This searches the stored JSON text, so that most entries need not be decoded."""
+    def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
+        """Return the entries of a scope that have `prevent_destroy` or are tainted, and perhaps some others.
+
+        This searches the stored JSON text, so that most entries need not be decoded.
+        """
         patterns = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # encryption may hide the rule
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
         return self._decode_rows(self._select(_COLUMNS, "entries", condition, scope, *patterns))
 
-    def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
+    def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
         """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""
         values = [value for key in keys for value in (key.scope, key.kind, _indexable(key.identity))]
         rows: list[tuple[Any, ...]] = []
@@ -94,7 +97,7 @@ class SqlLedger:
         return self._decode_rows(rows)
 
     def recorded_calls(self, scope: str, stack: str) -> set[str]:
-        """Return the digests of the module calls of `stack` that are already recorded in `scope`."""
+        """Return the digests of the module calls of `stack` that are already recorded in `scope` (see receipts.py)."""
         rows = self._select(f"{self.database.JOIN_TEXTS}(receipts, ' ')", "entries", "AND scope = ?", scope)
         return recorded_calls(rows[0][0] or "", stack) if rows else set()
 
@@ -106,7 +109,7 @@ class SqlLedger:
         """Whether `stack` has ever had a claim, in any workspace."""
         return bool(self.database.query("SELECT 1 FROM pyplay_stacks WHERE stack = ? LIMIT 1", stack))
 
-    def _decode_rows(self, rows: Sequence[tuple[Any, ...]]) -> dict[Key, Entry]:
+    def _decode_rows(self, rows: Sequence[tuple[Any, ...]]) -> dict[Key, LedgerEntry]:
         bodies = json.loads(f"[{','.join([row[-1] for row in rows])}]")
         entries = (
             self.codec.read_entry(Key(scope, kind, body.get("name", name)), body, version)
@@ -119,14 +122,14 @@ class SqlLedger:
         return next((bytes(data) for (data,) in self._select("data", "blobs", "AND digest = ?", digest)), None)
 
     def arguments(self, digest: str) -> dict[str, Any] | None:
-        """Return the arguments of a claim, or None if they cannot be read."""
+        """Return the module arguments with this `digest`, or None if they are missing or cannot be decrypted."""
         if (blob := self.blob(digest)) is None:
             return None
         arguments, _ = self.codec.read_arguments(blob)
         return None if any(isinstance(value, Unreadable) for value in arguments.values()) else arguments
 
     def content(self, digest: str) -> bytes | None:
-        """Return saved undo data, or None if it cannot be read."""
+        """Return the saved undo data with this `digest`, or None if it is missing or cannot be decrypted."""
         blob = self.blob(digest)
         return None if blob is None else self.codec.read_content(blob)
 
@@ -147,7 +150,7 @@ class SqlLedger:
         return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
 
     def write(self, transaction: Transaction) -> None:
-        """Write all of `transaction` or nothing. Raises ConflictError."""
+        """Write all of `transaction` or nothing. Raises ConflictError if a row has changed since it was read."""
         if not (transaction.put or transaction.remove or transaction.changes or transaction.blobs):
             return
         database, workspace = self.database, self.workspace
@@ -155,11 +158,11 @@ class SqlLedger:
         def work() -> None:
             if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
                 database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
-            for table, kind in ((_ENTRIES, Entry), (_DOCUMENTS, Document)):
+            for table, kind in ((_ENTRIES, LedgerEntry), (_DOCUMENTS, Document)):
                 old = [row for row in (*transaction.remove, *transaction.put) if type(row) is kind and row.version]
                 self._alter_each(table.delete, [self._stored_key(row) for row in old])
                 self._alter_each(table.insert, [self._row(row) for row in transaction.put if type(row) is kind])
-            self._index([row for row in transaction.put if isinstance(row, Entry)])
+            self._index([row for row in transaction.put if isinstance(row, LedgerEntry)])
             self._add_changes(transaction.changes)
             if removed := [(workspace, digest) for digest in transaction.removed_blobs]:
                 database.execute_many("DELETE FROM pyplay_blobs WHERE workspace = ? AND digest = ?", removed)
@@ -178,12 +181,12 @@ class SqlLedger:
             message = "another process changed the ledger in the meantime; nothing was written"
             raise ConflictError.of("ledger-conflict", message, help="run the command again")
 
-    def _stored_key(self, row: Entry | Document) -> tuple[Any, ...]:
+    def _stored_key(self, row: LedgerEntry | Document) -> tuple[Any, ...]:
         if isinstance(row, Document):
             return self.workspace, row.kind, row.name, row.version
         return self.workspace, row.key.scope, row.key.kind, _indexable(row.alias or row.key.identity), row.version
 
-    def _row(self, row: Entry | Document) -> tuple[Any, ...]:
+    def _row(self, row: LedgerEntry | Document) -> tuple[Any, ...]:
         if isinstance(row, Document):
             return self.workspace, row.kind, row.name, row.version + 1, dumps(row.body)
         name, body = self.codec.entry(row)
@@ -191,7 +194,7 @@ class SqlLedger:
             body["name"] = name
         return self.workspace, row.key.scope, row.key.kind, indexed, row.version + 1, dumps(body), valid_receipts(row)
 
-    def _index(self, entries: Sequence[Entry]) -> None:
+    def _index(self, entries: Sequence[LedgerEntry]) -> None:
         """Record the scopes in which each stack has claims. Every scope is also listed under the stack ""."""
         rows = {
             (self.workspace, stack, entry.key.scope)
@@ -209,7 +212,7 @@ class SqlLedger:
         self.database.execute_many("INSERT INTO pyplay_changes VALUES (?, ?, ?, ?, ?)", rows)
 
     def lock(self, names: Collection[str], holder: Holder, lease: float) -> Mapping[str, Holder]:
-        """Take all these locks or none; return the conflicting locks."""
+        """Take all the named locks for `lease` seconds, or none of them. Return the conflicting locks, if any."""
         database = self.database
 
         def work() -> Mapping[str, Holder]:
@@ -253,7 +256,7 @@ class SqlLedger:
         return {name: holders[body] for name, body in rows}
 
     def close(self) -> None:
-        """Close the connection."""
+        """Close the connection; the next use opens another."""
         self.database.close()
 
 

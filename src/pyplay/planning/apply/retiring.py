@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import RUN, update
+from pyplay.ledger.model import Transaction
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.remove.order import in_order
@@ -17,6 +17,7 @@ from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.ledger.model import Key
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.model.steps import Plan
 

@@ -10,11 +10,10 @@ from contextlib import ExitStack, closing, contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import machines
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import Locks, now, scope_lock
-from pyplay.ledger.model import Document
+from pyplay.ledger.model import Document, Transaction
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.planning.record.hosts import hosts_of, settle_intents
 from pyplay.planning.record.opening import locks_of, open_ledger, project_of, stack_of, uses_ledger
@@ -26,6 +25,7 @@ from pyplay.source.user import who_am_i
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable
 
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project
 

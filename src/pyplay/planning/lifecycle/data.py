@@ -15,10 +15,10 @@ from pyplay.planning.record.examine import Finding
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.ledger.model import Entry
+    from pyplay.ledger.model import LedgerEntry
 
 
-def data_finding(value: Any, name: str, recorded: Iterable[Entry]) -> Finding:
+def data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
     """Compare `value` with the last applied value, and report the difference as a module call would.
 
     `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the

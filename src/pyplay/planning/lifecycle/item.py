@@ -20,7 +20,7 @@ from pyplay.contract.values import author_failure
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.machines import may_use
-from pyplay.ledger.model import ON_DESTROY, Entry, Key
+from pyplay.ledger.model import ON_DESTROY, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
@@ -265,13 +265,13 @@ class ItemRules:
         name = name if machine == self._item.host else f"{name} for {self._item.host}"
         return data_finding(args["input"], name, recorded)
 
-    def _entries(self, resources: Sequence[Resource]) -> list[Entry]:
+    def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
         keys = [Key(each.endpoint or self._recorder.machine(), *each.id) for each in resources]
         return (
             list(self._recorder.ledger_view.ledger.find(keys).values()) if self._recorder.ledger_view and keys else []
         )
 
-    def _already_exists(self, resources: Sequence[Resource], entries: Sequence[Entry]) -> bool:
+    def _already_exists(self, resources: Sequence[Resource], entries: Sequence[LedgerEntry]) -> bool:
         """Whether `resources` exist both before and after the call, so that `ignore_changes` applies.
 
         For a third-party module, the resources must also be in the ledger, so `entries` must not be empty.
@@ -284,7 +284,7 @@ class ItemRules:
         stays = all(each.before is not None and each.after is not None for each in resources)
         return bool(resources and stays and (is_builtin or entries))
 
-    def _last_applied_arguments(self, entries: Sequence[Entry], probe: Finding) -> Mapping[str, Any] | None:
+    def _last_applied_arguments(self, entries: Sequence[LedgerEntry], probe: Finding) -> Mapping[str, Any] | None:
         """Return the arguments with which the resource was last applied, preferring those of this task.
 
         The machine's own entries count only if the machine that answered `probe` has reported them.
@@ -305,7 +305,7 @@ class ItemRules:
 
     # -- triggers ------------------------------------------------------------------------------------------------
 
-    def _events_of(self, finding: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
+    def _events_of(self, finding: Finding, entries: Sequence[LedgerEntry]) -> Mapping[str, bool | Unknown]:
         """Return the events that the call will cause. Applying a tainted resource again counts as `create`."""
         if self._predictor is not None and (unknown := self._predictor.unknown_events(finding)):
             return unknown

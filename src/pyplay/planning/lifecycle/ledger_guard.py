@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.config.settings import Settings
-    from pyplay.ledger.model import Entry, Key
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.parts import RemoteCall
@@ -83,7 +83,7 @@ class LedgerGuard:
 
 def _read_entries(
     settings: Settings, vault: VaultSecrets | None, playbooks: Sequence[str], scope: str
-) -> tuple[dict[Key, Entry], str]:
+) -> tuple[dict[Key, LedgerEntry], str]:
     """Return the tainted or protected entries of `scope`, and the stack of `playbooks`."""
     location = ledger_location(settings, Files(playbooks))
     with closing(connect(location, settings.workspace, ledger_key(settings, vault))) as ledger:

@@ -25,9 +25,9 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Container, Iterator, Mapping
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Entry, Key
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Call
 
 _verdict = attrgetter("verdict")
@@ -79,7 +79,7 @@ def compare_with_ledger(
         changing = {key.id: _version(entries, key) for key, *_, resource in uses if resource.changes}
         versions[scope] = Versions(changing, _digest(entries, [key for key, *_ in uses]))
         digests: dict[int, str] = {}  # of the arguments, by the call's `id()`
-        recorded: dict[Key, tuple[Entry | None, set[str]]] = {}
+        recorded: dict[Key, tuple[LedgerEntry | None, set[str]]] = {}
         for key, host, position, call, resource in uses if entries and scope not in replaced else ():
             if resource.changes:
                 if id(call) not in digests:
@@ -91,7 +91,7 @@ def compare_with_ledger(
     return _with_causes(plan, causes), versions
 
 
-def _with_arguments(entry: Entry | None) -> tuple[Entry | None, set[str]]:
+def _with_arguments(entry: LedgerEntry | None) -> tuple[LedgerEntry | None, set[str]]:
     """Return `entry`, condensed if it has many claims, and the digests of the arguments in all its claims."""
     if entry is None:
         return None, set()
@@ -164,9 +164,9 @@ def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[
                 yield f"a {key.kind} on {scope} has been recorded again"
 
 
-def _version(entries: Mapping[Key, Entry], key: Key) -> int:
+def _version(entries: Mapping[Key, LedgerEntry], key: Key) -> int:
     return entries[key].version if key in entries else 0
 
 
-def _digest(entries: Mapping[Key, Entry], keys: Collection[Key]) -> str:
+def _digest(entries: Mapping[Key, LedgerEntry], keys: Collection[Key]) -> str:
     return hashlib.sha256(repr([_version(entries, key) for key in sorted(set(keys))]).encode()).hexdigest()[:16]

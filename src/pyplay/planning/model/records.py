@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Origin
 from pyplay.inventory.fragment import Fragment, GroupPart
-from pyplay.ledger.model import Claim, Entry, Key, Ownership, Unreadable
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.proposal import Proposal
@@ -28,7 +28,7 @@ RECORDS: Mapping[str, type] = {
     "change": Change,
     "claim": Claim,
     "disposition": Disposition,
-    "entry": Entry,
+    "entry": LedgerEntry,
     "entry-key": Key,
     "file-error": Failure,
     "file-status": Status,

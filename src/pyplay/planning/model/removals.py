@@ -16,7 +16,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
 
 
@@ -73,7 +73,7 @@ class Removal:
         revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
     """
 
-    entry: Entry
+    entry: LedgerEntry
     claims: tuple[Claim, ...]
     fate: Disposition
     reason: str = ""

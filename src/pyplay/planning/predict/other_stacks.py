@@ -17,8 +17,8 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Entry, Key
+    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Plan, Step
 
 
@@ -84,7 +84,7 @@ class OtherStacks:
                 hint = "the two undo each other's changes; let one playbook write it"
                 self._warn("file-of-two-stacks", message, hint)
 
-    def _overwritten(self) -> Iterator[tuple[Step, Entry]]:
+    def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
         steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
         for name, host in self._plan.hosts.items():
             for step in host.steps:

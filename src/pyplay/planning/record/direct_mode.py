@@ -32,8 +32,8 @@ from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, Task
 if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.contract.messages import TaskResult
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim, Key
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall

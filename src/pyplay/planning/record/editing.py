@@ -9,21 +9,22 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import intents
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.model import Transaction
 from pyplay.planning.record.opening import locks_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.ledger.model import Entry
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
 
-def matches(entry: Entry, patterns: Sequence[str], stack: str | None = None) -> bool:
+def matches(entry: LedgerEntry, patterns: Sequence[str], stack: str | None = None) -> bool:
     """Whether `entry` has a key that matches one of `patterns`, and is claimed by `stack`.
 
     Only `*` is special in a pattern. If `patterns` is empty, every key matches. If `stack` is None, claims are ignored.
@@ -35,7 +36,7 @@ def matches(entry: Entry, patterns: Sequence[str], stack: str | None = None) -> 
     return key_matches and (stack is None or any(claim.stack == stack for claim in entry.claims))
 
 
-def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> Iterator[Entry]:
+def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> Iterator[LedgerEntry]:
     """Yield the entries that match `patterns` and `stack`, sorted by key. Scopes that cannot match are not read."""
     prefixes = [pattern.partition("*")[0] for pattern in patterns] or [""]
     for scope in ledger.scopes(stack):
@@ -44,7 +45,7 @@ def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None 
             yield from (entry for entry in entries if matches(entry, patterns, stack))
 
 
-def matching_intents(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> list[Entry]:
+def matching_intents(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> list[LedgerEntry]:
     """Return the matching entries among the open intents.
 
     An intent is open while the outcome of its change is unknown.
@@ -53,7 +54,7 @@ def matching_intents(ledger: Ledger, patterns: Sequence[str], stack: str | None 
     return [entry for entry in planned if matches(entry, patterns, stack)]
 
 
-def check_each_matches(entries: Sequence[Entry], patterns: Sequence[str]) -> None:
+def check_each_matches(entries: Sequence[LedgerEntry], patterns: Sequence[str]) -> None:
     """Raise LedgerError if any of `patterns` matches none of `entries`."""
     for pattern in patterns:
         if not any(matches(entry, [pattern]) for entry in entries):
@@ -62,8 +63,12 @@ def check_each_matches(entries: Sequence[Entry], patterns: Sequence[str]) -> Non
 
 
 def edit(
-    project: Project, ledger: Ledger, patterns: Sequence[str], operation: str, change: Callable[[Entry], Entry]
-) -> list[Entry]:
+    project: Project,
+    ledger: Ledger,
+    patterns: Sequence[str],
+    operation: str,
+    change: Callable[[LedgerEntry], LedgerEntry],
+) -> list[LedgerEntry]:
     """Lock the entries that `patterns` select, apply `change` to each, and return them. Raises LedgerError."""
     stack = project.request.stack
     with locks_of(project, ledger, f"ledger {operation}") as locks:
@@ -88,7 +93,7 @@ def rebind(project: Project, ledger: Ledger, hosts: Sequence[str]) -> None:
         ledger.write(transaction)
 
 
-def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[Entry]:
+def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[LedgerEntry]:
     """Delete the entries and intents that `patterns` select, and return them.
 
     With `--stack`, only that stack's claims are deleted, and an entry stays if other stacks still claim it.

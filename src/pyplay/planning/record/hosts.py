@@ -19,7 +19,7 @@ from pyplay.planning.record.opening import stack_of
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
 

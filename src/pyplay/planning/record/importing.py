@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger import machines
 from pyplay.ledger.documents import update
 from pyplay.ledger.locks import Locks, scope_lock
-from pyplay.ledger.model import Entry, Ownership
+from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.writer import Writer
 from pyplay.planning.model.basis import planned_hosts
@@ -26,25 +26,24 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project
 
 
 def import_existing(
-    project: Project, ledger: SqlLedger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
-) -> list[Entry]:
+    project: Project, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
+) -> list[LedgerEntry]:
     """Record the existing resources of `plan` in the ledger, and return their entries.
 
     Resources that the plan's stack already claims are skipped, and so are those that `patterns` exclude. With `own`,
     they count as created by pyplay.
     """
     matching = [
-        report for report in _existing_resources(ledger, plan, basis) if matches(Entry(key=report.key), patterns)
+        report for report in _existing_resources(ledger, plan, basis) if matches(LedgerEntry(key=report.key), patterns)
     ]
-    check_each_matches([Entry(key=report.key) for report in matching], patterns)
+    check_each_matches([LedgerEntry(key=report.key) for report in matching], patterns)
     scopes = {report.key.scope for report in matching}
     locks.take(set(map(scope_lock, scopes)))
     join_stack(project, ledger, basis.stack, basis.project)
@@ -57,7 +56,7 @@ def import_existing(
     new = [report for report in matching if report.key not in claimed]
     differing = {report.key for report in new if report.resource.changes}
     batch = Writer(ledger, recording.run).batch(list(map(_as_unchanged, new)))
-    entries = [replace(entry, accepted=entry.key in differing) for entry in batch.put if isinstance(entry, Entry)]
+    entries = [replace(entry, accepted=entry.key in differing) for entry in batch.put if isinstance(entry, LedgerEntry)]
     if own:
         entries = [replace(entry, ownership=Ownership.OWNED, original=None) for entry in entries]
     ledger.write(replace(batch, put=entries, durable=True))

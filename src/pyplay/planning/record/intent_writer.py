@@ -10,8 +10,8 @@ from pyplay.ledger import intents
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.store.sql import Ledger
 
 
 class IntentWriter:

@@ -16,9 +16,9 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger import machines
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
+from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import notes_of, steps_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
@@ -34,10 +34,10 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import Round, TaskResult
     from pyplay.engine.context import Observer
     from pyplay.engine.iterator import PlayIterator
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.claims import Report
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import ChangeRecord, Claim, Key
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task

@@ -38,9 +38,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.connection.base import ConnectionOptions
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.intent_writer import IntentWriter
     from pyplay.planning.record.protection import Protections
@@ -74,7 +74,7 @@ class LedgerView:
         self.intent_scopes: dict[tuple[str, str], set[str]] = {}  # where each running (host, address) has intents
         self.disconnected: set[tuple[str, str]] = set()  # the running (host, address) that have lost a connection
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
-        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim, bool]]]] = {}
+        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[LedgerEntry, Claim, bool]]]] = {}
 
     @cached_property
     def lifecycle(self) -> Records:
@@ -219,7 +219,7 @@ class LedgerView:
             }
         return self._fingerprints[scope]
 
-    def _entries(self, scope: str) -> list[Entry]:
+    def _entries(self, scope: str) -> list[LedgerEntry]:
         try:
             return list(self.ledger.entries(scope).values())
         except LedgerError:  # treat everything as unrecorded; the controller reports the error
@@ -235,7 +235,7 @@ class LedgerView:
         - The entries of the resources are still reliable.
         """
         if machine not in self._claims:
-            index: defaultdict[tuple[str, ...], list[tuple[Entry, Claim, bool]]] = defaultdict(list)
+            index: defaultdict[tuple[str, ...], list[tuple[LedgerEntry, Claim, bool]]] = defaultdict(list)
             self._claims[machine] = index
             for entry in self._entries(machine):
                 for claim, holds in _still_in_effect(entry):
@@ -249,12 +249,12 @@ class LedgerView:
         return tuple(_unchanged_resource(entry) for entry, claim, _ in matching if not claim.implied)
 
 
-def _is_reliable(entry: Entry) -> bool:
+def _is_reliable(entry: LedgerEntry) -> bool:
     """Whether `entry` can be trusted: it is readable, not tainted, and does not hold accepted drift."""
     return not (entry.tainted or entry.accepted) and (not entry.secret or entry.is_readable)
 
 
-def _still_in_effect(entry: Entry) -> Iterator[tuple[Claim, bool]]:
+def _still_in_effect(entry: LedgerEntry) -> Iterator[tuple[Claim, bool]]:
     """Yield each claim, and whether the recorded state still satisfies it and no later claim can have overridden it."""
     later: defaultdict[str, set[str]] = defaultdict(set)  # by attribute: the arguments of the claims that watch it
     for claim in reversed(entry.claims):
@@ -283,7 +283,7 @@ def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
     )
 
 
-def _unchanged_resource(entry: Entry) -> Resource:
+def _unchanged_resource(entry: LedgerEntry) -> Resource:
     kind, identity = entry.key.id
     path = identity if kind == "path" else identity.partition("#")[0]
     paths = (path,) if path.startswith("/") else ()

@@ -28,9 +28,8 @@ with late_modules("pyplay.ledger.moves", "pyplay.ledger.store.moved"):  # few pl
     from pyplay.ledger.store import moved
 
 if TYPE_CHECKING:
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.moves import Move
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
 
@@ -39,7 +38,7 @@ def uses_ledger(project: Project) -> bool:
     return project.settings.ledger != "never"
 
 
-def open_ledger(project: Project) -> SqlLedger:
+def open_ledger(project: Project) -> Ledger:
     """Open the project's workspace of the ledger. The caller must close it. Raises AuthorError.
 
     The ledger's file is not created until something is written.

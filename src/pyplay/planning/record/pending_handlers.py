@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import update
+from pyplay.ledger.model import Transaction
 from pyplay.playbook.addresses import stable_address
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
 from pyplay.startup.dataclass import replace
@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
     from pyplay.engine.batch import Batch
     from pyplay.engine.iterator import PlayIterator
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.playbook.model import Task
 
 PENDING = "owed"

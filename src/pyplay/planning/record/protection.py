@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
-from pyplay.ledger.model import Entry, Key
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.planning.model.basis import planned_hosts
@@ -43,12 +43,12 @@ class Protections:
     """
 
     def __init__(
-        self, entries: Mapping[Key, Entry], planned_rules: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
+        self, entries: Mapping[Key, LedgerEntry], planned_rules: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
     ) -> None:
         self._rules: dict[Key, tuple[Key, str]] = {}
         self._by_other_stacks: set[Key] = set()
         for key in {**entries, **planned_rules}:
-            entry = entries.get(key) or Entry(key=key)
+            entry = entries.get(key) or LedgerEntry(key=key)
             recorded = [item.lifecycle for item in entry.claims if key not in planned_rules or item.stack != stack]
             rule = next((item for item in (*planned_rules.get(key, ()), *recorded) if item.get(RULE)), None)
             if rule is not None:
@@ -92,7 +92,7 @@ def _becomes_link(resource: Resource) -> bool:
     return before.get("type") in ("file", "directory") and after.get("type") == "link"
 
 
-def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack: str) -> Iterator[Diagnostic]:
+def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, LedgerEntry]], stack: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that a task of `plan` removes or replaces."""
     attempts: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
     planned_rules: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
@@ -110,7 +110,9 @@ def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack
         yield from (error for key, attempt in destroyed for error in protections.against(key, attempt))
 
 
-def check_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], command: str) -> Iterator[Diagnostic]:
+def check_removals(
+    removals: Iterable[Removal], entries: Mapping[Key, LedgerEntry], command: str
+) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that `command` would remove, revert or forget."""
     protections = Protections(entries, {}, "")
     verbs = {Disposition.REMOVE: "remove", Disposition.RESTORE: "revert", Disposition.FORGET: "forget"}

@@ -11,9 +11,9 @@ from pyplay.planning.record.protocol import IDS
 from pyplay.tasks.lookahead.guard import refuse_ahead
 
 if TYPE_CHECKING:
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim
     from pyplay.ledger.resources.declarations import Declaration
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.item_run import ItemRun
 

@@ -10,12 +10,13 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Severity
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
+from pyplay.ledger.model import Transaction
 from pyplay.ledger.projects import record_project
+from pyplay.ledger.store.sql import Ledger
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
@@ -34,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.engine.context import Observer
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.executor.zygote import Zygote
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -83,7 +84,7 @@ class Recording:
         self.ledger.write(Transaction(put=[replace(document, body={**(document.body or {}), **ending})]))
 
 
-def join_stack(project: Project, ledger: SqlLedger, stack: str, owner: str, *, is_plain: bool = False) -> None:
+def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
     """Record that the project `owner` uses `stack`.
 
     Raises LedgerError if the stack is another project's, or if the ledger has another key. A plain run is

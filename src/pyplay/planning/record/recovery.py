@@ -22,7 +22,7 @@ from pyplay.planning.record.state_reader import MachineState, StateReader
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import Connect, DirectCall
     from pyplay.run.project import Project
 

@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.graph.lineage import Lineage
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Entry, Key
+    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Play, Task
 
@@ -34,14 +34,14 @@ class Records:
         self.history = History()
         self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, the tasks that have started
         self._lineages: dict[int, Lineage] = {}
-        self._claimed: dict[str, dict[tuple[str, ...], list[Entry]]] = {}
-        self._tainted_or_protected: dict[str, Mapping[Key, Entry]] = {}
+        self._claimed: dict[str, dict[tuple[str, ...], list[LedgerEntry]]] = {}
+        self._tainted_or_protected: dict[str, Mapping[Key, LedgerEntry]] = {}
         self._protections: dict[str, Protections] = {}
         self._tainted: dict[str, set[Key]] = {}
-        self._entries: dict[str, Mapping[Key, Entry]] = {}
+        self._entries: dict[str, Mapping[Key, LedgerEntry]] = {}
         self._applied_rules: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
 
-    def entries(self, scope: str) -> Mapping[Key, Entry]:
+    def entries(self, scope: str) -> Mapping[Key, LedgerEntry]:
         """Return all entries of a scope."""
         if scope not in self._entries:
             self._entries[scope] = self._ledger.entries(scope)
@@ -68,7 +68,7 @@ class Records:
                 self._applied_rules[key.scope].setdefault(key, []).append(step.lifecycle)
                 self._protections.pop(key.scope, None)
 
-    def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[Entry]:
+    def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[LedgerEntry]:
         """Return the entries of the existing resources that the task at `address` manages.
 
         `key` selects the loop item.
@@ -90,7 +90,7 @@ class Records:
         self._lineages[play.id].add(self.tasks.pop(play.id, ()))
         return self._lineages[play.id]
 
-    def _tainted_or_protected_in(self, scope: str) -> Mapping[Key, Entry]:
+    def _tainted_or_protected_in(self, scope: str) -> Mapping[Key, LedgerEntry]:
         if scope not in self._tainted_or_protected:
             self._tainted_or_protected[scope] = self._ledger.tainted_or_protected(scope)
         return self._tainted_or_protected[scope]

@@ -6,25 +6,26 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.store.sql import Ledger
 from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
 
 _SAMPLE = 50  # entries
 
 
-def check_key(ledger: SqlLedger) -> None:
+def check_key(ledger: Ledger) -> None:
     """Raise LedgerError if there is a `key_problem`."""
     if problem := key_problem(ledger):
         raise LedgerError([problem])
 
 
-def key_problem(ledger: SqlLedger) -> Diagnostic | None:
+def key_problem(ledger: Ledger) -> Diagnostic | None:
     """Return an error if the workspace has entries, and its key is not the one that `ledger` was opened with."""
     if not (scopes := ledger.scopes()):
         return None

@@ -35,9 +35,9 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Claim, Entry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import Connect
     from pyplay.source.shapes import ModuleOptions
 
@@ -71,7 +71,7 @@ class MachineState:
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
 
 
-def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
+def deciding_claim(entry: LedgerEntry, stack: str | None) -> Claim | None:
     """Return the claim whose call is used to check `entry` for drift, or None if `stack` has no claim on the entry."""
     direct = [claim for claim in entry.claims if not claim.implied and claim.module != DATA]
     return direct[-1] if any(stack in (None, claim.stack) for claim in direct) else None
@@ -100,7 +100,7 @@ class StateReader:
         """
         answer = MachineState(self.machine)
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
-        entries: dict[Key, Entry] = {}
+        entries: dict[Key, LedgerEntry] = {}
         for entry, claim in self._subjects():
             answer.versions[entry.key] = entry.version
             # A data resource exists only in the ledger, so an unconfirmed change did not happen.
@@ -127,7 +127,7 @@ class StateReader:
                 answer.unprobed |= dict.fromkeys(claims, str(error))
         return answer
 
-    def _subjects(self) -> Iterator[tuple[Entry, Claim]]:
+    def _subjects(self) -> Iterator[tuple[LedgerEntry, Claim]]:
         ledger = self.ledger
         for scope in self.scopes:
             if self.of_intents:
@@ -142,14 +142,14 @@ class StateReader:
                 pairs = [(entry, deciding_claim(entry, self.stack) or self._requirement(entry)) for entry in entries]
             yield from ((entry, claim) for entry, claim in pairs if claim and claim.machine == self.machine)
 
-    def _requirement(self, entry: Entry) -> Claim | None:
+    def _requirement(self, entry: LedgerEntry) -> Claim | None:
         """Return the claim of a pip task that names no package, as with `requirements`."""
         unnamed = (
             each for each in entry.claims if short_name(each.module) == "pip" and each.implied and not each.along
         )
         return next((each for each in unnamed if self.stack in (None, each.stack)), None)
 
-    def _is_covered(self, entry: Entry) -> bool:
+    def _is_covered(self, entry: LedgerEntry) -> bool:
         hosts = self.hosts
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
@@ -180,7 +180,7 @@ class StateReader:
         remote, args = connect.again(claim.route, args, check_mode=True)
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 
-    async def _repeat_calls(self, connect: Connect, entry: Entry, probes: _Probes, answer: MachineState) -> None:
+    async def _repeat_calls(self, connect: Connect, entry: LedgerEntry, probes: _Probes, answer: MachineState) -> None:
         """Look for what the tasks of `entry` would repair although its attributes are as they were applied."""
         key, deciding = entry.key, deciding_claim(entry, None)
         if deciding is None or key not in answer.observed or key in answer.unmet:
@@ -275,7 +275,7 @@ def _without_unrequested(
 
 def _repair_in(
     probe: Mapping[ResourceId, Resource],
-    entry: Entry,
+    entry: LedgerEntry,
     claim: Claim,
     args: ModuleOptions,
     recorded: Collection[Key],

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import Entry, Key
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
@@ -28,7 +28,7 @@ _Demand = tuple[Key, Sequence[ResourceId], str]  # a resource, its needs, and th
 def keep_shared(
     removals: Sequence[Removal],
     names: Collection[str],
-    entries: Callable[[str], Mapping[Key, Entry]],
+    entries: Callable[[str], Mapping[Key, LedgerEntry]],
     plan: Plan | None,
 ) -> Sequence[Removal]:
     """Return `removals`, changed so that resources which are still managed under another name are kept.
@@ -45,7 +45,7 @@ def keep_shared(
         # Parent directories need no protection, because the host refuses to remove a directory that is not empty.
         for resource in (key.id, *(item for item in needs if not key.identity.startswith(item.identity + "/"))):
             managers[resource][key.scope] = manager
-    spared: list[Entry] = []
+    spared: list[LedgerEntry] = []
     for removal in changing:
         if other := next((name for name in managers[removal.key.id] if name != removal.key.scope), None):
             reason = f"{managers[removal.key.id][other]} manages it on {other}, which is the same machine"
@@ -64,7 +64,7 @@ def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Dem
                 yield key, resource.needs, "a task"
 
 
-def _recorded_demands(entries: Iterable[Entry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
+def _recorded_demands(entries: Iterable[LedgerEntry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
     for entry in entries:
         ending = removals[entry.key].claims if entry.key in removals else ()
         stacks = [claim.stack for claim in other_claims(entry, ending) if claim.present and not claim.implied]

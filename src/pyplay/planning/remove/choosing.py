@@ -13,8 +13,8 @@ from pyplay.planning.record.opening import project_of
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Document
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
 _REVERTING_OPERATIONS = ("prune", "destroy", "undo")

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from typing import TYPE_CHECKING, TypeAlias
 
-from pyplay.ledger.model import Claim, Entry, Ownership
+from pyplay.ledger.model import Claim, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.ledger.resources.undo import PARTS, UndoRule
@@ -25,7 +25,7 @@ from pyplay.startup.dataclass import dataclass, replace
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
 
-Rules: TypeAlias = Callable[[Entry, Claim], UndoRule]
+Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
 _TREES = ("archive", "tree", "checkout")
 _FUTURE_RUN = "~"  # sorts after the name of any run
@@ -50,8 +50,8 @@ class PlannedResources:
 
 
 def decide(
-    entries: Iterable[Entry],
-    ends: Callable[[Entry, Claim], bool],
+    entries: Iterable[LedgerEntry],
+    ends: Callable[[LedgerEntry, Claim], bool],
     wanted: PlannedResources,
     rules: Rules,
     *,
@@ -80,7 +80,7 @@ def decide(
     return [*releases, *kept, *in_order([scope.protect_neighbours(item) for item in leaving])]
 
 
-def other_claims(entry: Entry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
+def other_claims(entry: LedgerEntry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
     """Return the claims of `entry` that are not among `claims`. There may be thousands of both."""
     by_claimant: defaultdict[tuple[str, ...], list[Claim]] = defaultdict(list)
     for claim in claims:
@@ -89,7 +89,7 @@ def other_claims(entry: Entry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
 
 
 def own_disposition(
-    entry: Entry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, may_roll_back: bool = False
+    entry: LedgerEntry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, may_roll_back: bool = False
 ) -> Removal:
     """Return the removal for a resource, assuming that nothing else needs it.
 
@@ -153,7 +153,7 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
     return list(result.values())
 
 
-def describe(entry: Entry) -> str:
+def describe(entry: LedgerEntry) -> str:
     """Return a resource's name for messages, such as `package nginx`."""
     return f"{entry.key.kind} {entry.shown.identity}"
 
@@ -175,7 +175,7 @@ class _ScopeDecider:
 
     def __init__(
         self,
-        entries: Mapping[ResourceId, Entry],
+        entries: Mapping[ResourceId, LedgerEntry],
         ending: Mapping[ResourceId, tuple[Claim, ...]],
         wanted: PlannedResources,
     ) -> None:

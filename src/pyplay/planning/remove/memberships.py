@@ -15,13 +15,13 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from pyplay.ledger.model import Claim, Entry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.planning.remove.orphans import ScopeView
     from pyplay.planning.remove.remover import Remover
 
 
 def with_revocations(
-    remover: Remover, view: ScopeView, entries: Iterable[Entry], removals: Sequence[Removal]
+    remover: Remover, view: ScopeView, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
 ) -> list[Removal]:
     """Return the `removals` of a scope, after one for each user who stays but has to leave groups."""
     leaving = {removal.key for removal in removals if removal.fate is not Disposition.RELEASE}
@@ -31,7 +31,7 @@ def with_revocations(
     return [*revocations.values(), *(removal for removal in removals if removal.key not in revocations)]
 
 
-def _revocation(remover: Remover, view: ScopeView, entry: Entry) -> Removal | None:
+def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Removal | None:
     if entry.ownership is Ownership.OBSERVED or entry.attributes is None or "groups" in entry.secret:
         return None
     codec, granted = remover.ledger.codec, groups_of(entry.attributes) - groups_of(entry.original or {})
@@ -79,6 +79,6 @@ def _wanted(claims: Iterable[Claim], groups: set[str]) -> set[str]:
     return wanted & groups
 
 
-def is_still_revoked(removal: Removal, entry: Entry, run: str) -> bool:
+def is_still_revoked(removal: Removal, entry: LedgerEntry, run: str) -> bool:
     """Whether no task of the apply named `run` has asked for a group that `removal` revokes."""
     return not _wanted((claim for claim in entry.claims if claim.run == run), set(removal.revoked))

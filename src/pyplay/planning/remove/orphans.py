@@ -31,7 +31,7 @@ with late_modules("pyplay.planning.remove.open_tasks"):  # only needed if there 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.planning.remove.open_tasks import Loaded, OpenTask, OpenTasks
     from pyplay.planning.remove.remover import Remover
     from pyplay.planning.remove.trace import Trace
@@ -111,7 +111,9 @@ class PlanCoverage:
 class ScopeView:
     """Compares the planned steps of some hosts with the ledger's entries for one machine or remote service."""
 
-    def __init__(self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[Entry]) -> None:
+    def __init__(
+        self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[LedgerEntry]
+    ) -> None:
         self._coverage, self._entries, self.stack = coverage, entries, coverage.stack
         self._suspects: dict[tuple[object, ...], _Suspects] = {}
         self._addresses: dict[str, set[str]] = {}  # by host
@@ -130,11 +132,11 @@ class ScopeView:
         self._managed_ids = {resource.id for _, _, resource in self._managed}
         self._with_protect_rule = {resource.id for _, step, resource in self._managed if RULE in step.lifecycle}
 
-    def manages(self, entry: Entry) -> bool:
+    def manages(self, entry: LedgerEntry) -> bool:
         """Whether a step manages the resource of `entry`."""
         return entry.key.id in self._managed_ids
 
-    def steps_for(self, entry: Entry) -> list[tuple[str, Step]]:
+    def steps_for(self, entry: LedgerEntry) -> list[tuple[str, Step]]:
         """Return the steps that manage the resource of `entry`, each with its host."""
         return self._steps_by_resource.get(entry.key.id, [])
 
@@ -167,12 +169,12 @@ class ScopeView:
                 wanted.used.pop(entry.key.id, None)
         return wanted
 
-    def ends(self, entry: Entry, claim: Claim) -> bool:
+    def ends(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended."""
         judgement = self.judgement(entry, claim)
         return judgement is not None and judgement.has_ended
 
-    def judgement(self, entry: Entry, claim: Claim) -> Judgement | None:
+    def judgement(self, entry: LedgerEntry, claim: Claim) -> Judgement | None:
         """Decide whether `claim` has ended. Return None if the plan renews it, or is not about it.
 
         A claim on a resource that only came along with others, such as a package's dependency, is reported as ended.
@@ -196,26 +198,26 @@ class ScopeView:
             return None
         return judge(coverage.evidence(claim, self.gap(entry, claim)))
 
-    def gap(self, entry: Entry, claim: Claim) -> str:
+    def gap(self, entry: LedgerEntry, claim: Claim) -> str:
         """Return what is missing about the open task that is most likely that of `claim`, or "" if none may be."""
         if (suspect := self._likeliest(entry, claim)) is None:
             return ""
         is_other, name, gap = suspect
         return f"the task '{name}' may {'manage' if is_other else 'still want'} it; {gap}"
 
-    def undecided_task(self, entry: Entry, claim: Claim) -> str | None:
+    def undecided_task(self, entry: LedgerEntry, claim: Claim) -> str | None:
         """Return the name of the open task that is most likely that of `claim`, if the plan leaves it undecided."""
         _, name, gap = self._likeliest(entry, claim) or (False, "", "")
         return name if gap == open_tasks.UNDECIDED else None
 
-    def _likeliest(self, entry: Entry, claim: Claim) -> _Suspect | None:
+    def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Suspect | None:
         suspects = self._suspects_for(claim)
         candidates = suspects.matching(entry.key.identity)
         if entry.key.scope != claim.machine and "name" in (attributes := entry.attributes or {}):
             candidates |= suspects.matching(str(attributes["name"]))  # a cloud's id does not contain the name
         return min(candidates, default=None)
 
-    def _is_managed_elsewhere(self, entry: Entry, claim: Claim) -> bool:
+    def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
         if (key := (entry.key, claim.stack, claim.host)) not in self._protected_elsewhere:
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
             self._protected_elsewhere[key] = any(other.present and not other.lifecycle.get(RULE) for other in others)

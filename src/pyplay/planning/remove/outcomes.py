@@ -7,9 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.drift import groups_of
-from pyplay.ledger.model import Entry, Key, Ownership
+from pyplay.ledger.model import Key, LedgerEntry, Ownership, Transaction
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.dispositions import hand_over, other_claims
 from pyplay.startup.dataclass import replace
@@ -24,7 +23,7 @@ def users_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
 
-def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, Entry]) -> Removal:
+def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, LedgerEntry]) -> Removal:
     """Return `removal` updated with the `outcome` of trying it in check mode.
 
     `entries` are the entries that remain on the same machine.
@@ -45,7 +44,7 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     )
 
 
-def without_claims(entry: Entry, removal: Removal) -> Entry:
+def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
     if removal.fate is Disposition.KEEP and removal.heir is None:
         return entry
@@ -65,15 +64,15 @@ def without_claims(entry: Entry, removal: Removal) -> Entry:
 
 
 def batch_of(
-    entries: Mapping[Key, Entry],
+    entries: Mapping[Key, LedgerEntry],
     completed: Sequence[tuple[Removal, RemovalAnswer]],
-    update_entry: Callable[[Entry, Removal], Entry] = without_claims,
+    update_entry: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
 ) -> Transaction:
     """Return the ledger writes that record the `completed` removals.
 
     `entries` are the current entries of the machine. `update_entry` returns an entry as it is after a removal.
     """
-    after: dict[Key, Entry] = {}
+    after: dict[Key, LedgerEntry] = {}
     for removal, outcome in completed:
         if outcome.edited:
             path, old, new = outcome.edited

@@ -30,8 +30,8 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Entry
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.trace import Trace
@@ -143,7 +143,7 @@ def _with_evidence(view: ScopeView, removal: Removal) -> Removal:
     return replace(removal, evidence=judgement.reason if judgement else "")
 
 
-def _unproven(view: ScopeView, entries: Iterable[Entry]) -> Iterator[Removal]:
+def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
     """Yield a `KEEP` for each resource that pyplay has changed, and that stays only for lack of evidence."""
     for entry in entries:
         if entry.ownership is Ownership.OBSERVED or entry.attributes is None or view.manages(entry):

@@ -36,8 +36,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.actions.base import Remote
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import Connect
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
 

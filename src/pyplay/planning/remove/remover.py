@@ -12,13 +12,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
-from pyplay.ledger.base import Ledger, Transaction
 from pyplay.ledger.documents import MACHINE, new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases
-from pyplay.ledger.model import IDENTITY
+from pyplay.ledger.model import IDENTITY, Transaction
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.ledger.resources.undo import PARTS
@@ -36,8 +35,9 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -87,7 +87,7 @@ class Remover:
         project: Project,
         console: Console,
         ledger: Ledger,
-        settle: Callable[[Entry, Removal], Entry] = without_claims,
+        settle: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
     ) -> None:
         self.project, self.console, self.ledger, self._settle = project, console, ledger, settle
         self.unknown_hosts: set[str] = set()
@@ -99,7 +99,7 @@ class Remover:
     def _declarations(self) -> Declarations:
         return Declarations.load(self.project.all_directories)
 
-    def rule(self, entry: Entry, claim: Claim) -> UndoRule:
+    def rule(self, entry: LedgerEntry, claim: Claim) -> UndoRule:
         """Return the rule that says how to remove or restore the resource of `entry`."""
         return rule_of(self.ledger, self._declarations, entry, claim)
 

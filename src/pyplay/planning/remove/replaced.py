@@ -14,7 +14,7 @@ from pyplay.planning.render.removals_document import shown_reason
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import Connect
 
 

@@ -43,8 +43,8 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterable, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
@@ -78,7 +78,7 @@ def destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gene
     check_stack(project, ledger, stack, owner)
     _recover(project, ledger, stack)
 
-    def is_ending(shared: Collection[Key], entry: Entry, claim: Claim) -> bool:
+    def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
         return claim.stack == stack and remover.covers(claim) and not is_protected
 

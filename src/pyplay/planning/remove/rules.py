@@ -17,9 +17,9 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Claim, Entry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.declarations import Declaration, Declarations
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.source.shapes import ModuleOptions
 
 
@@ -33,7 +33,7 @@ def _builtin_table(name: str) -> Mapping[str, Any]:
     return (read_table(builtin_directory() / f"{name}.py") if name.isidentifier() else None) or {}
 
 
-def module_of(entry: Entry, claim: Claim) -> str:
+def module_of(entry: LedgerEntry, claim: Claim) -> str:
     """Return the module that removes the resource.
 
     That is the module that created it, with one exception: a group that `user` created is removed by `group`.
@@ -41,7 +41,7 @@ def module_of(entry: Entry, claim: Claim) -> str:
     return "ansible.builtin.group" if entry.key.kind == "group" and bare_name(claim.module) == "user" else claim.module
 
 
-def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Claim) -> UndoRule:
+def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, claim: Claim) -> UndoRule:
     """Return the undo rule for the ledger's `entry`, or an empty rule if none is declared.
 
     `claim` is the part of the entry that names the task that manages the resource.
@@ -68,7 +68,7 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Cla
     return UndoRule(**table.get("undo", {}))
 
 
-def _declared_rule(declared: Declaration, entry: Entry, arguments: ModuleOptions) -> UndoRule:
+def _declared_rule(declared: Declaration, entry: LedgerEntry, arguments: ModuleOptions) -> UndoRule:
     """Return the rule from a `resources.yml`. If an option lists several resources, it is narrowed to `entry`."""
     rule = UndoRule(**to_stored(declared.undo or {}))
     if has_any_value(arguments, rule.unless):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import ChangeRecord, Entry, Key, Ownership
+from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, describe, own_disposition
 from pyplay.planning.remove.order import in_order, needs_of
@@ -30,7 +30,7 @@ class RunUndo:
         for record in changes:
             self.scopes[record.entry.key.scope][record.entry.key].append(record)
 
-    def decide(self, scope: str, entries: Mapping[Key, Entry], rules: Rules, *, with_data: bool) -> list[Removal]:
+    def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the removals of a scope, in order. Changes that were already undone are skipped."""
         removals = {
             key: self._removal(entries[key], records, rules, with_data=with_data)
@@ -45,14 +45,14 @@ class RunUndo:
         keep_needed(removals, [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))])
         return in_order(list(removals.values()))
 
-    def _stays(self, entry: Entry, removal: Removal | None) -> bool:
+    def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
             return removal.fate is Disposition.KEEP
         later = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return later and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
-    def _removal(self, current: Entry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
+    def _removal(self, current: LedgerEntry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
         """Return the removal that restores one resource to its state before the first change in `records`."""
         first, last = records[0], records[-1]
         ownership = Ownership.OWNED if first.before is None else Ownership.ADOPTED
@@ -74,7 +74,7 @@ class RunUndo:
             return replace(removal, fate=Disposition.RELEASE, gone=True)
         return removal
 
-    def entry_after_undo(self, entry: Entry, removal: Removal) -> Entry:
+    def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         """Return `entry` as it was before the run, if its change was undone."""
         if not removal.changes and not removal.gone:
             return entry
@@ -82,14 +82,14 @@ class RunUndo:
         claim, previous = first.entry.claims[0], first.previous
         if previous is None:
             claims = tuple(other for other in entry.claims if other.stack != claim.stack)
-            previous = Entry(key=entry.key, attributes=first.before)
+            previous = LedgerEntry(key=entry.key, attributes=first.before)
         else:
             others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
             claims = (*others, *previous.claims) or entry.claims  # the task may have been renamed in that run
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=entry.secret)
 
 
-def keep_needed(removals: dict[Key, Removal], staying: list[Entry]) -> None:
+def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:
     """Change `removals` in place, so that the resources which the entries in `staying` need or imply are kept."""
     implied_by: defaultdict[object, list[Key]] = defaultdict(list)
     for key, removal in removals.items():

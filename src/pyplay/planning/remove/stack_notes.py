@@ -15,7 +15,7 @@ from pyplay.planning.remove.dispositions import other_claims
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.removals import Removal
     from pyplay.run.project import Project
 

@@ -13,7 +13,7 @@ from pyplay.planning.remove.order import needs_of, users_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from pyplay.ledger.model import Entry
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.planning.model.steps import Step
 
 # The `reads` of other kinds include optional files.
@@ -30,7 +30,7 @@ class Uses:
     resolve, such as `~`, matches any text.
     """
 
-    def __init__(self, entries: Iterable[Entry]) -> None:
+    def __init__(self, entries: Iterable[LedgerEntry]) -> None:
         paths = [entry for entry in entries if entry.key.kind in ("path", "checkout")]
         self._paths = [entry.key.identity for entry in paths]
         targets = {entry.key.identity: (entry.attributes or {}).get("target") for entry in paths}

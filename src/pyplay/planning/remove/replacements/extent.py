@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import ON_DESTROY, Entry
+from pyplay.ledger.model import ON_DESTROY, LedgerEntry
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.ledger.resources.undo import PARTS
 from pyplay.planning.model.forecast import OPAQUE, Effect
@@ -29,7 +29,7 @@ def outermost(resources: Iterable[ResourceId], containers: Iterable[ResourceId])
 
 
 def extent_of(
-    roots: Collection[ResourceId], entries: Iterable[Entry], *, with_implied: bool = False
+    roots: Collection[ResourceId], entries: Iterable[LedgerEntry], *, with_implied: bool = False
 ) -> set[ResourceId]:
     """Return the resources `roots`, plus the recorded resources that are inside them or were unpacked from them.
 
@@ -62,7 +62,7 @@ def _prefixes(identity: str) -> Iterable[str]:
     return (identity[:end] for end, character in enumerate(identity) if character in "/#")
 
 
-def effect_of_removing(task: str, roots: Collection[ResourceId], entries: Collection[Entry]) -> Effect:
+def effect_of_removing(task: str, roots: Collection[ResourceId], entries: Collection[LedgerEntry]) -> Effect:
     """Return the worst-case effect of removing `roots`. `entries` are the ledger's entries for the machine."""
     extent = extent_of(roots, entries, with_implied=True)
     has_actions = any(

@@ -9,7 +9,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.ledger.model import Entry, Key
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.remove.dispositions import Rules
 
@@ -31,7 +31,7 @@ class ReplacementInputs:
     """
 
     stack: str
-    entries: Callable[[str], Mapping[Key, Entry]]
+    entries: Callable[[str], Mapping[Key, LedgerEntry]]
     orphans: Mapping[str, Sequence[Removal]]
     rules: Rules
     asks: Callable[[str], bool]

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.ledger.resources.undo import PARTS
 from pyplay.planning.model.removals import Disposition, Removal
@@ -82,7 +82,7 @@ class Renewals:
         change = change_for(exists=True, replaces=True, create_first=False, differs=False)
         return replace(requested, resources=frozenset(roots), change=change, removals=tuple(in_order(removals)))
 
-    def _can_recreate(self, number: int, entry: Entry) -> bool:
+    def _can_recreate(self, number: int, entry: LedgerEntry) -> bool:
         """Whether a step can create the resource again.
 
         The step's module must have created the resource, and no earlier step may manage it.

@@ -13,8 +13,8 @@ from pyplay.playbook.addresses import SEPARATOR, stable_address
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim, Key
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Plan
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import Entry, Key
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement, change_for
@@ -40,7 +40,7 @@ class Successors:
         self._inputs, self._steps, self._chosen_removals = inputs, steps, chosen_removals
         self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
         self._claimant_counts = Counter(self._claimants)
-        self._entries_cache: dict[str, Mapping[tuple[str, ...], list[Entry]]] = {}
+        self._entries_cache: dict[str, Mapping[tuple[str, ...], list[LedgerEntry]]] = {}
 
     def replacement(self, number: int, scope: str) -> Replacement | None:
         """Return the replacement for step `number` in `scope`, or None if its resource's identity is unchanged."""
@@ -107,7 +107,7 @@ class Successors:
                 return f"{describe(removal.entry)} was applied with {CREATE_FIRST}"
         return ""
 
-    def _new_and_old(self, number: int, scope: str) -> tuple[list[Resource], list[Entry]]:
+    def _new_and_old(self, number: int, scope: str) -> tuple[list[Resource], list[LedgerEntry]]:
         """Return the resources that a step manages now, and those that it managed before.
 
         If the step has several resources of one kind, they are left out. In a list of packages, for example, no new
@@ -128,9 +128,9 @@ class Successors:
         old = [item for item in old if counts[item.key.kind] == 1]
         return new, [item for item in old if item.key.id in outer]
 
-    def _entries_by_claimant(self, scope: str) -> Mapping[tuple[str, ...], list[Entry]]:
+    def _entries_by_claimant(self, scope: str) -> Mapping[tuple[str, ...], list[LedgerEntry]]:
         if scope not in self._entries_cache:
-            by_claimant = self._entries_cache[scope] = defaultdict[tuple[str, ...], list[Entry]](list)
+            by_claimant = self._entries_cache[scope] = defaultdict[tuple[str, ...], list[LedgerEntry]](list)
             for entry in self._inputs.entries(scope).values():
                 for claim in entry.claims:
                     if claim.present and not claim.implied and entry.attributes is not None:
