@@ -122,7 +122,9 @@ def test_orphans_go_in_the_reverse_order_of_need(needs: Needs) -> None:
 
 def removal(task: int, path: str) -> Removal:
     claim = ledger.Claim(stack="s", host="h", address=str(task))
-    return Removal(entry=ledger.Entry(key=ledger.Key("h", "path", path)), claims=(claim,), fate=Disposition.REMOVE)
+    return Removal(
+        entry=ledger.LedgerEntry(key=ledger.Key("h", "path", path)), claims=(claim,), fate=Disposition.REMOVE
+    )
 
 
 @patient

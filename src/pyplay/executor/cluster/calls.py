@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.key import LedgerKey
-from pyplay.ledger.store.sql import SqlLedger
+from pyplay.ledger.store.sql import Ledger
 from pyplay.plugins.isolation.channel import PluginPickler
 from pyplay.templating.undefined import Undefined, UndefinedUse
 
@@ -196,7 +196,7 @@ def dumps(value: Any) -> bytes:
 
 class _Pickler(PluginPickler):
     def reducer_override(self, obj: Any) -> Any:
-        if isinstance(obj, SqlLedger):
+        if isinstance(obj, Ledger):
             return Shared(obj, codec=obj.codec, workspace=obj.workspace).__reduce__()
         if isinstance(obj, LedgerKey):
             return Shared(obj).__reduce__()

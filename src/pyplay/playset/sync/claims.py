@@ -15,7 +15,7 @@ from pyplay.remote.module_utils.no_log import MASK
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
 
 SHARED = "playset-shared-resource"
 

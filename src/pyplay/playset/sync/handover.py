@@ -10,17 +10,17 @@ from collections import defaultdict
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.documents import update
 from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.ledger.model import Transaction
 from pyplay.playset.sync.store import is_released, stored_member
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Claim, Entry
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.rollout.state import Rollout
 
 _LOCK_SECONDS = 30
@@ -54,7 +54,7 @@ def hand_over(
     def batch(scope: str) -> Transaction:
         entries = ledger.entries(scope)
         own = {key.id for key, entry in entries.items() if _is_managed_by(entry, name)}
-        changed: list[Entry] = []
+        changed: list[LedgerEntry] = []
         for key, entry in entries.items():
             given = [
                 claim
@@ -90,5 +90,5 @@ def left_behind(ledger: Ledger, stack: str, scopes: Collection[str], hosts: Coll
     )
 
 
-def _is_managed_by(entry: Entry, stack: str) -> bool:
+def _is_managed_by(entry: LedgerEntry, stack: str) -> bool:
     return any(claim.stack == stack and not claim.implied for claim in entry.claims)

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
     from pathlib import Path
 
-    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.sync.children import Children

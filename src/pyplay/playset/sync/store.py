@@ -13,11 +13,10 @@ import json
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.base import Transaction
 from pyplay.ledger.documents import PROJECTS, update
 from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.locks import Locks, scope_lock
-from pyplay.ledger.model import Document
+from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move
 from pyplay.ledger.projects import has_resources
 from pyplay.ledger.store.moved import MovedLedger
@@ -29,8 +28,7 @@ from pyplay.playset.rollout.state import Deployment, Health, Job, Member, Overri
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
-    from pyplay.ledger.base import Ledger
-    from pyplay.ledger.store.sql import SqlLedger
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.source.shapes import JsonObject
 
 PLAYSET, APPLICATION = "playset", "application"
@@ -62,7 +60,7 @@ class RolloutStore:
     Several processes may change the rollout at once. Any method may raise AuthorError.
     """
 
-    def __init__(self, ledger: SqlLedger, name: str) -> None:
+    def __init__(self, ledger: Ledger, name: str) -> None:
         self._ledger, self._name = ledger, name
         self._rollout, self._version = Rollout(), 0
         self._versions: dict[str, int] = {}
