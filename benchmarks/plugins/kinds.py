@@ -28,9 +28,9 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.inventory.model import Inventory
 from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.adapters.user_plugins import UserPlugins
-from pyplay.plugins.api.action import ActionBase
-from pyplay.plugins.api.play_context import PlayContext
-from pyplay.plugins.api.shell import ShellBase
+from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
+from pyplay.plugins.api.ansible.plugins.action import ActionBase
+from pyplay.plugins.api.ansible.plugins.shell import ShellBase
 from pyplay.plugins.api.templar import PluginTemplar
 from pyplay.plugins.callbacks.console import Console
 from pyplay.plugins.callbacks.modules import register_modules

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from pyplay.plugins.api.values import transform_to_native_types
+from pyplay.plugins.api.ansible.utils.vars import transform_to_native_types
 from pyplay.source.vault import VaultSecret, encrypt
 from pyplay.templating.vault_values import DecryptedText
 

@@ -10,12 +10,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.config.settings import load_settings
+from pyplay.config.settings import Settings, load_settings
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.standard import standard_environment
-from pyplay.plugins.api.table import contents_table
-from pyplay.plugins.loading.importer import Importer
+from pyplay.plugins.loading.importer import shim_names
 from pyplay.source.text import Trusted
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
@@ -212,7 +211,7 @@ def test_deprecated_options_that_are_set_are_reported(project: Path, monkeypatch
 
 
 def test_plugins_may_ask_for_the_variables_of_a_template(project: Path) -> None:
-    importer = Importer(contents_table())
+    importer = UserPlugins(Settings()).plugin_env().importer
     path = project / "vars.py"
     path.write_text("from ansible.template import generate_ansible_template_vars as made\n")
     found = importer.load(str(path), "vars").made("name.txt", str(project / "files" / "name.txt"), "/there")
@@ -316,9 +315,8 @@ def test_undefined_arguments_reach_only_those_that_want_them(project: Path) -> N
 
 def test_every_shim_can_be_imported(project: Path) -> None:
 
-    table = contents_table(load_settings({"HOME": "/root"}, os.sep))
-    importer = Importer(table)
-    assert all(importer.module(name).__name__ == name for name in table)
+    importer = UserPlugins(load_settings({"HOME": "/root"}, os.sep)).plugin_env().importer
+    assert all(importer.module(name).__name__ == name for name in shim_names())
     path = project / "all.py"
     path.write_text(
         "from ansible import constants as C\n"
@@ -332,6 +330,14 @@ def test_every_shim_can_be_imported(project: Path) -> None:
     )
     module = importer.load(str(path), "all")
     assert module.RESULT[:3] == (10, "%20", True)
+
+
+def test_each_run_has_its_own_copy_of_a_shim() -> None:
+    first, second = (UserPlugins(Settings(), verbosity=level).plugin_env().importer for level in (1, 2))
+    first.module("ansible.plugins.lookup").LookupBase = None
+    assert second.module("ansible.plugins.lookup").LookupBase is not None
+    assert [one.module("ansible.utils.display").Display().verbosity for one in (first, second)] == [1, 2]
+    assert not hasattr(UserPlugins(Settings()).plugin_env().importer.module("ansible.utils"), "display")
 
 
 def lookup_file(project: Path, name: str, text: str) -> None:
@@ -448,7 +454,7 @@ MOVES = ("error", "parse", "request", "response", "robotparser")
 def test_imports_of_collection_plugins_are_available(project: Path, line: str) -> None:
     path = project / "imports.py"
     path.write_text(f"{line}\n")
-    assert Importer(contents_table()).load(str(path), "imports").it
+    assert UserPlugins(Settings()).plugin_env().importer.load(str(path), "imports").it
 
 
 DOCUMENTED = """

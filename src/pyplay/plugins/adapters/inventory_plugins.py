@@ -12,9 +12,10 @@ from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.parsers import document
-from pyplay.plugins.api.display import display_class
-from pyplay.plugins.api.inventory_base import Cacheable, InventoryData
-from pyplay.plugins.api.lookup_base import DataLoader
+from pyplay.plugins.api.ansible.inventory.data import InventoryData
+from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
+from pyplay.plugins.api.ansible.plugins.inventory import Cacheable
+from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.plugin_options import PluginOptions
 from pyplay.plugins.loading.documentation import CACHE_OPTIONS
 from pyplay.source import inputs

@@ -172,7 +172,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         stem = name.rpartition(".")[2]
 
         def load() -> Instances:
-            from pyplay.plugins.api.lookup_base import as_lookup  # noqa: PLC0415  # only if there are plugins
+            from pyplay.plugins.api.ansible.plugins.lookup import as_lookup  # noqa: PLC0415  # only if there are plugins
             from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
 
             plugin_env, options = self._plugin_env(), list[Any]()
@@ -383,7 +383,7 @@ class UserPlugins:
                 serve_libraries(self._cached_env.importer)
         return self._cached_env
 
-    # The rest implements `shims.loaders.PluginFinder`, through which plugins load other plugins.
+    # The rest implements `api.run.PluginFinder`, through which plugins load other plugins.
 
     @property
     def collections(self) -> Collections | None:

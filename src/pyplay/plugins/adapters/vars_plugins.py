@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_homes import home_hint
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.plugins.api.display import redirect
+from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
+from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.members import Group, Host
-from pyplay.plugins.api.vars import VarsLoader
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
 from pyplay.source import inputs

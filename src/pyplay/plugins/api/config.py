@@ -6,7 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.config.ini import read_ini
-from pyplay.plugins.api.errors import AnsibleError, AnsibleUndefinedConfigEntry
+from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleUndefinedConfigEntry
 from pyplay.plugins.api.plugin_options import PluginOptions
 from pyplay.source import inputs
 from pyplay.startup.fork_safety import cached_property

@@ -1,7 +1,4 @@
-"""The `local` and `ssh` connection classes, for plugins that derive from them. Both start a process per command.
-
-pyplay's own `local` and `ssh` connections do not use them.
-"""
+"""What `ansible.plugins.connection.local` and `ansible.plugins.connection.ssh` have in common."""
 
 from __future__ import annotations
 
@@ -12,13 +9,13 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from pyplay.plugins.api.connection import BUFSIZE, ConnectionBase
-from pyplay.plugins.api.errors import AnsibleConnectionFailure, AnsibleError
-
-_SSH_FAILED = 255
+from pyplay.plugins.api.ansible.errors import AnsibleError
+from pyplay.plugins.api.ansible.plugins.connection import BUFSIZE, ConnectionBase
 
 
-class _Program(ConnectionBase):
+class ProgramConnection(ConnectionBase):
+    """Starts a process for each command."""
+
     has_pipelining = True
 
     def _argv_for(self, command: str) -> list[str]:
@@ -47,7 +44,7 @@ class _Program(ConnectionBase):
         Path(out_path).write_bytes(self.__transfer(f"cat < {shlex.quote(in_path)}", b""))
 
     def __transfer(self, command: str, data: bytes) -> bytes:
-        status, out, errors = _Program.exec_command(self, command, data, sudoable=False)
+        status, out, errors = ProgramConnection.exec_command(self, command, data, sudoable=False)
         if status:
             raise AnsibleError(f"the file was not transferred: {errors.decode('utf-8', 'replace')}")
         return out
@@ -66,49 +63,3 @@ class _Program(ConnectionBase):
             if not data or self.become.check_success(output[child.stdout]) or len(output[ready[0]]) > BUFSIZE:
                 return output[child.stdout], output[child.stderr], b""
         return output[child.stdout], output[child.stderr], f"{self.become.get_option('become_pass')}\n".encode()
-
-
-class Local(_Program):
-    """Runs commands on the controller."""
-
-    transport = "local"
-
-    def _argv_for(self, command: str) -> list[str]:
-        return ["/bin/sh", "-c", command]
-
-
-class Ssh(_Program):
-    """Runs commands through the system's ssh, which logs in with keys."""
-
-    transport = "ssh"
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        context = self._play_context
-        self.host, self.port, self.user = context.remote_addr, context.port, context.remote_user
-
-    def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> Any:
-        """Run a command line, and return its status, output and errors. Raises AnsibleConnectionFailure."""
-        status, out, errors = super().exec_command(cmd, in_data, sudoable)
-        if status == _SSH_FAILED:
-            hint = "; plugins that derive from ssh need a key, not a password" if self._play_context.password else ""
-            raise AnsibleConnectionFailure(errors.decode("utf-8", "replace").strip() + hint)
-        return status, out, errors
-
-    def _argv_for(self, command: str) -> list[str]:
-        option, context = self.__option, self._play_context
-        argv = [option("ssh_executable") or "ssh", "-oBatchMode=yes", f"-oConnectTimeout={context.timeout}"]
-        for name in ("ssh_args", "ssh_common_args", "ssh_extra_args"):
-            argv += shlex.split(option(name) or "")
-        if option("host_key_checking") is False:
-            argv.append("-oStrictHostKeyChecking=no")
-        values = {
-            "-p": option("port") or self.port,
-            "-l": option("remote_user") or self.user,
-            "-i": option("private_key_file") or context.private_key_file,
-        }
-        argv += [f"{flag}{value}" for flag, value in values.items() if value]
-        return [*argv, "--", option("host") or self.host, command]
-
-    def __option(self, name: str) -> Any:
-        return self.get_option(name) if self.has_option(name) else None

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, MutableMapping
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.plugins.api.errors import AnsibleError
+from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.source.name_facts import CHECKED
 from pyplay.source.shapes import is_map
 

@@ -7,8 +7,8 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import UndefinedError
-from pyplay.plugins.api.errors import AnsibleError, AnsibleRequiredOptionError
-from pyplay.plugins.api.values import boolean
+from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleRequiredOptionError
+from pyplay.plugins.api.text import boolean
 from pyplay.templating.context import option_variable
 from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.undefined import Undefined, UndefinedUse

@@ -15,7 +15,11 @@ import jinja2
 from pyplay.config.settings import Settings
 from pyplay.contract.values import explain
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
-from pyplay.plugins.api.errors import AnsibleTemplateError, AnsibleUndefinedVariable, TemplateTrustCheckFailedError
+from pyplay.plugins.api.ansible.errors import (
+    AnsibleTemplateError,
+    AnsibleUndefinedVariable,
+    TemplateTrustCheckFailedError,
+)
 from pyplay.plugins.api.standard import standard_environment
 from pyplay.plugins.api.variables import with_plugin_variables
 from pyplay.source.shapes import is_map

@@ -1,15 +1,9 @@
-"""The converters between text and bytes, and other modules that plugins share with the modules on hosts."""
+"""The conversions of text, bytes and booleans that plugins share with the modules on hosts."""
 
-from __future__ import annotations
+from typing import Any, cast
 
-from importlib import import_module
-from typing import Any
+from pyplay.remote.ansible.module_utils.common.text import converters
+from pyplay.remote.ansible.module_utils.parsing import convert_bool
 
-
-def shipped(name: str) -> Any:
-    """Return `ansible.module_utils.NAME` as it is shipped to hosts."""
-    return import_module(f"pyplay.remote.ansible.module_utils.{name}")
-
-
-converters = shipped("common.text.converters")
-to_bytes, to_text = converters.to_bytes, converters.to_text
+_converters, _convert_bool = cast("Any", converters), cast("Any", convert_bool)  # code for hosts has no full types
+to_bytes, to_text, boolean = _converters.to_bytes, _converters.to_text, _convert_bool.boolean

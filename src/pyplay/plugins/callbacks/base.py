@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.events import CENSORED_ITEM
-from pyplay.plugins.api import callback_base
-from pyplay.plugins.api.serializing import copy_as_plain, strip_internal_keys
+from pyplay.plugins.api.ansible.plugins import callback
+from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.report.assembly import display_options_of
 from pyplay.report.dump import dump
 from pyplay.report.lines import host_and_delegate
@@ -34,7 +34,7 @@ def ignore(*_: Any, **__: Any) -> None:
     """Do nothing: the default for every callback method."""
 
 
-class CallbackBase(callback_base.CallbackBase):
+class CallbackBase(callback.CallbackBase):
     """The base class of callback plugins.
 
     Plugins do not inherit from it directly. `modules.register_modules` creates a subclass that sets the three

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.config.fragments import builtin_fragment, callback_options
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.plugins.api.play_context import PlayContext
-from pyplay.plugins.api.serializing import copy_as_plain, strip_internal_keys
+from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
+from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.plugins.callbacks import builtin, views
 from pyplay.plugins.callbacks.base import CallbackBase, default_methods
 from pyplay.plugins.callbacks.results import AggregateStats, CallbackTaskResult

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.messages import ItemResult, TaskResult
-from pyplay.plugins.api.serializing import copy_as_plain
+from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.report.shown import censor, is_gathered_facts
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.fork_safety import cached_property

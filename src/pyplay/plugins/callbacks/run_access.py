@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.render import Renderer
-from pyplay.plugins.api.lookup_base import DataLoader
+from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.members import Host
 from pyplay.plugins.api.variables import for_plugin

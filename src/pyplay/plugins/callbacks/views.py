@@ -16,9 +16,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.engine.render import flattened
 from pyplay.playbook import model
 from pyplay.playbook.compile import compile_play
-from pyplay.plugins.api import playbook
-from pyplay.plugins.api.playbook import Block
-from pyplay.plugins.api.serializing import copy_as_plain
+from pyplay.plugins.api.ansible.playbook import play as play_api
+from pyplay.plugins.api.ansible.playbook import role as role_api
+from pyplay.plugins.api.ansible.playbook import task as task_api
+from pyplay.plugins.api.ansible.playbook.base import ModelView
+from pyplay.plugins.api.ansible.playbook.block import Block
+from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.report.masking import mask_value
 
 if TYPE_CHECKING:
@@ -30,7 +33,7 @@ if TYPE_CHECKING:
 _LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "label", "loop_var", "pause")
 
 
-class _View(playbook.ModelView):
+class _View(ModelView):
     """The base of all views. Keywords have their unrendered values, with secrets masked."""
 
     def __init__(self, source: Any, run: RunAccess) -> None:
@@ -42,7 +45,7 @@ class _View(playbook.ModelView):
         return copy_as_plain(mask_value(value, self._run.mask))
 
 
-class Role(_View, playbook.Role):
+class Role(_View, role_api.Role):
     """One use of a role."""
 
     def __init__(self, role: model.Role, play: Play, run: RunAccess) -> None:
@@ -58,7 +61,7 @@ class Role(_View, playbook.Role):
         return self._play.views_of(self.source.tasks)
 
 
-class Task(_View, playbook.Task):
+class Task(_View, task_api.Task):
     """A task."""
 
     def __init__(self, task: model.Task, play: Play, run: RunAccess) -> None:
@@ -135,7 +138,7 @@ class IncludeRole(TaskInclude):
         return self.name or f"{self.action} : {self.args.get('name', '')}"
 
 
-class Play(_View, playbook.Play):
+class Play(_View, play_api.Play):
     """A play. It caches the views of its tasks."""
 
     def __init__(self, play: model.Play, run: RunAccess) -> None:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Severity
-from pyplay.plugins.api.errors import AnsibleError
+from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.forking import exit_status
 from pyplay.plugins.loading.class_plugins import describe_exception
 from pyplay.startup.dataclass import replace

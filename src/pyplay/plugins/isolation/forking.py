@@ -24,7 +24,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.plugins.api.errors import AnsibleError
+from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.channel import Channel
 from pyplay.startup import fork_safety
 from pyplay.startup.portable import possible_descriptors

@@ -19,7 +19,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
 from pyplay.diagnostics.model import Origin
-from pyplay.plugins.api.display import redirect
+from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.containment import PluginError, PluginLostError, timeout_error
 from pyplay.plugins.isolation.forking import ChildEndedError, Parent, attempt, fork, unwrap_outcome
 from pyplay.plugins.loading.class_plugins import describe_exception

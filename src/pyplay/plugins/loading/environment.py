@@ -2,25 +2,31 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.plugins.api import secrets as secrets_api
-from pyplay.plugins.api.command_line import command_line
+from yaml.representer import Representer, SafeRepresenter
+
+from pyplay.config.settings import Settings
+from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.config import PluginConfig
-from pyplay.plugins.api.serializing import teach_pyyaml
-from pyplay.plugins.api.table import contents_table
+from pyplay.plugins.api.run import PluginRun
 from pyplay.plugins.loading.documentation import PluginDocumentation
 from pyplay.plugins.loading.importer import Importer
+from pyplay.source.text import MarkedText, SourceList, SourceMap
+from pyplay.templating.atoms import AtomList
+from pyplay.templating.context import NameView
+from pyplay.templating.guarded import GuardedDict, GuardedList
+from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
     from types import ModuleType
 
     from pyplay.config.options import RunOptions
     from pyplay.content.collection_finder import Collections
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.plugins.api.loaders import PluginFinder
+    from pyplay.plugins.api.run import PluginFinder
 
 
 class PluginEnvironment:
@@ -34,28 +40,22 @@ class PluginEnvironment:
         verbosity: int = 0,
         module_utils: Sequence[str] = (),
         collections: Collections | None = None,
-        finder: PluginFinder | None = None,
+        finder: PluginFinder,
         options: RunOptions | None = None,
         secrets: SecretTexts | None = None,
     ) -> None:
-        self.secrets = run_secrets = SecretTexts() if secrets is None else secrets
-        self.config = PluginConfig(settings, run_secrets)
-        table = contents_table(settings, on_warning, verbosity, config=self.config, finder=finder)
-        table["ansible.module_utils.secrets"] = lambda: secrets_api.contents(run_secrets)
-        teach_pyyaml()
-        if options is not None:
-            table["ansible.context"] = lambda: {"CLIARGS": command_line(options, settings)}
-        self.importer = Importer(table, module_utils=module_utils, collections=collections)
+        self.secrets = SecretTexts() if secrets is None else secrets
+        self.config = PluginConfig(settings, self.secrets)
+        display = display_class(on_warning, verbosity)
+        run = PluginRun(settings or Settings(), options, verbosity, self.config, finder, self.secrets, display)
+        _teach_pyyaml()
+        self.importer = Importer(run, module_utils=module_utils, collections=collections)
         self.documentation = PluginDocumentation(self.importer, collections)
 
     @property
     def display(self) -> Any:
         """The `Display` that plugins share."""
         return self.importer.import_module("ansible.utils.display").Display()
-
-    def offer(self, modules: Mapping[str, Callable[[], Mapping[str, Any]]]) -> None:
-        """Make more `ansible.*` modules importable. `modules` maps each name to a function that returns its members."""
-        self.importer.offer(modules)
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
@@ -66,3 +66,17 @@ class PluginEnvironment:
         definitions = self.documentation.options(module, path)
         self.config.initialize_plugin_configuration_definitions(kind, name, definitions)
         return definitions
+
+
+def _teach_pyyaml() -> None:
+    """Make PyYAML's own dumpers write pyplay's strings, dicts and lists as the plain types that they stand for."""
+    for representer in cast("list[Any]", [SafeRepresenter, Representer]):
+        representer.add_multi_representer(MarkedText, _represent_text)
+        for kind in LazyMap, SourceMap, GuardedDict, NameView:
+            representer.add_multi_representer(kind, SafeRepresenter.represent_dict)
+        for kind in LazyList, SourceList, GuardedList, AtomList:
+            representer.add_multi_representer(kind, SafeRepresenter.represent_list)
+
+
+def _represent_text(dumper: Any, text: str) -> Any:
+    return dumper.represent_str(str.__str__(text))

@@ -21,6 +21,7 @@ from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
+from pyplay.plugins import api
 from pyplay.source import inputs
 from pyplay.startup.fork_safety import ForkSafeLock
 
@@ -28,52 +29,41 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
     from pyplay.content.collection_finder import Collections
+    from pyplay.plugins.api.run import PluginRun
 
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)
 _SHIPPED_MODULE_UTILS = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
-_EXPORTED_DUNDERS = ("__version__", "__author__")
+_SHIMS = Path(api.__file__).parent
+_EXPORTED_DUNDERS = ("__version__", "__getattr__")
 _UTILS = "ansible.module_utils."
 
 
 class Importer:
     """An import system for plugins, with its own modules, separate from `sys.modules`.
 
-    `provided` maps the name of each shim to a function that returns its members. `module_utils` lists the user's
-    directories for `ansible.module_utils`, which are searched before the ones that we ship to hosts. `collections`
-    supplies the `ansible_collections` package.
+    It makes its own copy of each shim for `run`. `module_utils` lists the user's directories for
+    `ansible.module_utils`, which are searched before the ones that we ship to hosts. `collections` supplies the
+    `ansible_collections` package.
     """
 
     def __init__(
-        self,
-        provided: Mapping[str, Callable[[], Mapping[str, Any]]],
-        *,
-        module_utils: Sequence[str] = (),
-        collections: Collections | None = None,
+        self, run: PluginRun, *, module_utils: Sequence[str] = (), collections: Collections | None = None
     ) -> None:
-        self.provided: dict[str, Callable[[], Mapping[str, Any]]] = {}
+        self._plugin_run = run
         self.module_utils = list(module_utils)
         self.collections = collections
         self._modules: dict[str, ModuleType] = {}
+        self._extended: set[str] = set()
         self._lock = ForkSafeLock()
-        self._packages: set[str] = set()
         self._importlib = ModuleType("importlib")  # what `import importlib` gives a plugin
         self._importlib.__dict__.update(import_module=self.import_module, __getattr__=_importlib_member)
         self._builtins = {**vars(builtins), "__import__": self._import}
-        self.offer(provided)
 
-    def offer(self, provided: Mapping[str, Callable[[], Mapping[str, Any]]]) -> None:
-        """Add more shims. A module that is already provided is not replaced."""
+    def extend(self, name: str, members: Mapping[str, object]) -> None:
+        """Add or replace members of a module. It is created, with its parents, if there is no such shim."""
         with self._lock:
-            for name in provided.keys() - self.provided.keys():
-                self.provided[name] = provided[name]
-                self._packages.update(name[:end] for end in range(len(name)) if name[end] == ".")
-                if name in self._modules:  # it was imported as an empty package
-                    self._fill(name, self._modules[name])
-
-    def extend(self, name: str, members: Mapping[str, Any]) -> None:
-        """Add or replace members of a module, which is created if it is not provided yet."""
-        self.offer({name: dict})
-        vars(self.import_module(name)).update(members)
+            self._extended.update(name[:end] for end in range(len(name) + 1) if f"{name}."[end] == ".")
+            vars(self.module(name)).update(members)
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
@@ -165,18 +155,11 @@ class Importer:
 
         Raises ModuleNotFoundError.
         """
-        contents = self.provided.get(name)
-        if contents is not None:
-            module.__dict__.update(
-                {
-                    key: value
-                    for key, value in contents().items()
-                    if key in _EXPORTED_DUNDERS or not key.startswith("__")
-                }
-            )
-            hook = contents().get("__getattr__") or self._shipped_members(name)
-            if hook is not None:
-                module.__dict__["__getattr__"] = hook
+        members = self._shim_members(name)
+        if members is not None:
+            if name.startswith(_UTILS) and (fallback := self._shipped_members(name)):
+                vars(module)["__getattr__"] = fallback
+            vars(module).update({key: value for key, value in members.items() if _is_exported(key, value)})
             return
         path = self._file(name)
         if path is not None:
@@ -189,13 +172,22 @@ class Importer:
         if directory is not None:
             module.__path__ = [directory]
             module.__file__ = os.path.join(directory, "__synthetic__")
-        if name in self._packages or name in ROOTS or directory is not None:
+        if name in self._extended or name in ROOTS or directory is not None:
             return
-        available = ", ".join(
-            sorted(candidate for candidate in self.provided if candidate.startswith(name.rpartition(".")[0] + "."))
-        )
+        package = name.rpartition(".")[0]
+        siblings = {*_shims_below(package), *(other for other in self._extended if other.startswith(f"{package}."))}
+        available = ", ".join(sorted(siblings))
         message = f"the module {name} is not available to plugins in pyplay"
         raise ModuleNotFoundError(f"{message}; available: {available}" if available else message, name=name)
+
+    def _shim_members(self, name: str) -> Mapping[str, object] | None:
+        """Return the members of the shim `name`, or None if there is no such shim. See `api.ansible`."""
+        if (shim := _import_shim(name)) is not None:
+            members_for = vars(shim).get("members_for")
+            return {**vars(shim), **(members_for(self._plugin_run) if members_for else {})}
+        package, _, last = name.rpartition(".")
+        parent: Any = _import_shim(package)
+        return parent.builtin_members(last) if last in getattr(parent, "BUILTINS", ()) else None
 
     def _shipped_members(self, name: str) -> Callable[[str], Any] | None:
         """Return a `__getattr__` function for the shim `name`, or None if it needs none.
@@ -208,7 +200,7 @@ class Importer:
             (candidate for candidate in (f"{stem}.py", os.path.join(stem, "__init__.py")) if inputs.is_file(candidate)),
             None,
         )
-        if path is None or not name.startswith(_UTILS):
+        if path is None:
             return None
         loaded: list[ModuleType] = []
         loading: list[str] = []
@@ -250,6 +242,33 @@ class Importer:
             return [os.path.join(root, *parts[1:]) for root in self.collections.roots]
         collection = self.collections.find(".".join(parts[1:3]))
         return [os.path.join(collection.path, *parts[3:])] if collection is not None else []
+
+
+def shim_names() -> list[str]:
+    """Return the names of all shims."""
+    files = ["ansible", *_shims_below("ansible")]
+    return sorted({name for file in files for name in (file, *_shims_below(file))})
+
+
+def _shims_below(package: str) -> list[str]:
+    """Return the names of the shims' files below `package`, and those of its own built-in plugins."""
+    shim = _import_shim(package)
+    files = _SHIMS.joinpath(*package.split(".")).rglob("*.py") if shim else ()
+    names = {".".join(file.relative_to(_SHIMS).with_suffix("").parts).removesuffix(".__init__") for file in files}
+    return [*(names - {package}), *(f"{package}.{name}" for name in getattr(shim, "BUILTINS", ()))]
+
+
+def _import_shim(name: str) -> ModuleType | None:
+    """Import the file in `api` that stands for the module `name`. Return None if there is none."""
+    stem = _SHIMS.joinpath(*name.split("."))
+    exists = name.partition(".")[0] == "ansible" and (Path(f"{stem}.py").is_file() or (stem / "__init__.py").is_file())
+    return importlib.import_module(f"{api.__name__}.{name}") if exists else None
+
+
+def _is_exported(name: str, value: object) -> bool:
+    """Whether plugins see this member of a shim. They get a submodule only as their run's copy."""
+    is_submodule = isinstance(value, ModuleType) and value.__name__.startswith(api.__name__)
+    return not is_submodule and (name in _EXPORTED_DUNDERS or not name.startswith("_"))
 
 
 def _compile(path: str) -> CodeType:

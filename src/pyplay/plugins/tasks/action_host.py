@@ -19,7 +19,7 @@ from pyplay.actions.spec import names_in, options_in
 from pyplay.contract import outcome
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError
 from pyplay.playbook.action_table import traits_of
-from pyplay.plugins.api.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
+from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.api.variables import touched_variables, with_plugin_variables
 from pyplay.plugins.isolation.threads import Interrupted
 from pyplay.plugins.tasks.action_values import as_data, texts_in

@@ -6,13 +6,11 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.files import VAULT_HEADER
-from pyplay.plugins.api.errors import (
-    AnsibleFileNotFound,
-)
-from pyplay.plugins.api.lookup_base import DataLoader
+from pyplay.plugins.api.ansible.errors import AnsibleFileNotFound
+from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
+from pyplay.plugins.api.ansible.parsing.vault import VaultLib
+from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.variables import decrypted_copy
-from pyplay.plugins.api.vars import VarsLoader
-from pyplay.plugins.api.vaults import VaultLib
 from pyplay.source import inputs
 from pyplay.source.text import may_be_evaluated
 from pyplay.source.yaml import load_text

@@ -15,7 +15,7 @@ from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
 from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.adapters import ara
-from pyplay.plugins.api.errors import (
+from pyplay.plugins.api.ansible.errors import (
     AnsibleActionFail,
     AnsibleActionNoCheckMode,
     AnsibleActionSkip,

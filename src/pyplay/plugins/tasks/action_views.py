@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.values import variable
 from pyplay.playbook.keywords import TASK_FIELDS, Takes
-from pyplay.plugins.api.become import BecomeBase
-from pyplay.plugins.api.connection import ConnectionBase
-from pyplay.plugins.api.play_context import PlayContext
-from pyplay.plugins.api.playbook import Play, Role, Task
+from pyplay.plugins.api.ansible.playbook.play import Play
+from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
+from pyplay.plugins.api.ansible.playbook.role import Role
+from pyplay.plugins.api.ansible.playbook.task import Task
+from pyplay.plugins.api.ansible.plugins.become import BecomeBase
+from pyplay.plugins.api.ansible.plugins.connection import ConnectionBase
 from pyplay.plugins.api.text import to_bytes
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.source.shapes import is_list
@@ -22,7 +24,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.plugins.api.lookup_base import AnsiblePlugin
+    from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
     from pyplay.plugins.api.managers import VariableManager
     from pyplay.plugins.tasks.action_host import TaskHost
     from pyplay.tasks.context import RemoteRequest

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.base import DEFAULT_SHELL, BecomeOptions, missing_password, wrong_password
 from pyplay.connection.become.sudo import for_login_shell
 from pyplay.diagnostics.errors import AuthorError, BecomeError, OptionsError
-from pyplay.plugins.api.shell import ShellBase
+from pyplay.plugins.api.ansible.plugins.shell import ShellBase
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.isolation.process import PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError

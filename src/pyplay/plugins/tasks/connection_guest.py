@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.connection.base import DEFAULT_SHELL, Completed, ConnectionOptions
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
-from pyplay.plugins.api.become import BecomeBase
-from pyplay.plugins.api.errors import AnsibleConnectionFailure
+from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure
+from pyplay.plugins.api.ansible.plugins.become import BecomeBase
 from pyplay.plugins.api.text import to_bytes
 from pyplay.plugins.isolation.process import WithDescriptors
 from pyplay.plugins.loading.class_plugins import describe_exception

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from jinja2 import TemplateError
 
 from pyplay.diagnostics.errors import PyplayError
-from pyplay.plugins.api.display import redirect
+from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.variables import touched_variables
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.source import inputs

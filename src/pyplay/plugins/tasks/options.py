@@ -11,7 +11,7 @@ import shlex
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.plugins.api.errors import AnsibleError
+from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.source.reads import SetBy, data_as_option_error, is_data, who_may_set_plugin_option
 from pyplay.source.shapes import is_map

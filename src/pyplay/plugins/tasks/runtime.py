@@ -18,7 +18,7 @@ from pyplay.content.collection_homes import install_hint
 from pyplay.content.plugin_refusals import diagnose_unsupported
 from pyplay.diagnostics.cluster import not_on_cluster
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
-from pyplay.plugins.api.display import redirect
+from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.process import PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.loading.class_plugins import PluginFile

@@ -1,0 +1,1 @@
+"""Private modules of ansible-core that published plugins import."""

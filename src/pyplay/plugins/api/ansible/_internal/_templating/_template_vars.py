@@ -1,0 +1,22 @@
+"""The variables that a template file sees."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.templating.file_variables import file_variables
+from pyplay.templating.scope import MapScope
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.plugins.api.run import PluginRun
+
+
+def members_for(run: PluginRun) -> Mapping[str, object]:
+    """Return `generate_ansible_template_vars`."""
+
+    def generate(path: str, fullpath: str | None = None, dest_path: str | None = None, **_: object) -> object:
+        return dict(file_variables(fullpath or path, path, dest_path, MapScope({}), run.settings))
+
+    return {"generate_ansible_template_vars": generate}

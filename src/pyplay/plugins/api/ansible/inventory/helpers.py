@@ -1,0 +1,1 @@
+"""Empty: plugins only import it."""

@@ -1,0 +1,3 @@
+"""An older home of `InventoryData`."""
+
+from pyplay.plugins.api.ansible.inventory.data import InventoryData as InventoryData

@@ -1,0 +1,1 @@
+"""The utilities that differ from those on hosts, or that many plugins import."""

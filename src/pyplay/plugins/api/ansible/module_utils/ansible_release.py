@@ -1,0 +1,3 @@
+"""The same as `ansible.release`."""
+
+from pyplay.plugins.api.ansible.release import members_for as members_for

@@ -1,0 +1,13 @@
+"""A value that means "not set"."""
+
+from __future__ import annotations
+
+from typing import Any
+
+
+class Sentinel:
+    """A value that means "not set"; calling the class returns the class."""
+
+    def __new__(cls) -> Any:
+        """Return the class."""
+        return cls

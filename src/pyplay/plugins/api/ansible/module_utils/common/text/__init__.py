@@ -1,0 +1,1 @@
+"""The package `ansible.module_utils.common.text`."""

@@ -1,0 +1,1 @@
+"""`urllib`, under the name that six uses."""

@@ -1,0 +1,10 @@
+"""Quotes around text."""
+
+from __future__ import annotations
+
+from pyplay.source.splitter import unquote
+
+
+def is_quoted(data: str) -> bool:
+    """Whether a string is enclosed in quotes."""
+    return unquote(data) != data

@@ -1,0 +1,11 @@
+"""Addresses of hosts."""
+
+from __future__ import annotations
+
+from pyplay.inventory.ranges import split_port
+
+
+def parse_address(address: str, allow_ranges: bool = False) -> tuple[str, int | None]:
+    """Return name and port of an address such as `host:22` or `[::1]:22`."""
+    del allow_ranges
+    return split_port(address)

@@ -1,0 +1,12 @@
+"""Reading YAML or JSON text."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
+
+
+def from_yaml(data: Any, *_: Any, **__: Any) -> Any:
+    """Return the data of a YAML or JSON text. Raises AnsibleParserError."""
+    return DataLoader().load(data)

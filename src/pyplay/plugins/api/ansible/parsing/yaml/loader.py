@@ -1,0 +1,5 @@
+"""Reading YAML."""
+
+from yaml import SafeLoader
+
+AnsibleLoader = SafeLoader

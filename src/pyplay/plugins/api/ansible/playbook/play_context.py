@@ -1,0 +1,42 @@
+"""How a task reaches its host, as plain attributes."""
+
+from __future__ import annotations
+
+import copy
+from typing import Any
+
+from pyplay.startup.dataclass import dataclass
+
+
+@dataclass(kw_only=True, repr=False)
+class PlayContext:
+    """The connection and task settings that plugins read. Changing it has no effect on pyplay."""
+
+    connection: str | None = None
+    remote_addr: str | None = None
+    port: int | None = None
+    remote_user: str | None = None
+    connection_user: str | None = None
+    password: str | None = None
+    private_key_file: str | None = None
+    timeout: int = 10
+    executable: str = "/bin/sh"
+    shell: str | None = None
+    pipelining: bool = False
+    network_os: str | None = None
+    docker_extra_args: str | None = None
+    become: bool = False
+    become_method: str = "sudo"
+    become_user: str | None = None
+    become_pass: str | None = None
+    become_exe: str | None = None
+    become_flags: str = ""
+    prompt: Any = ""
+    check_mode: bool = False
+    diff: bool = False
+    no_log: bool = False
+    verbosity: int = 0
+
+    def copy(self) -> PlayContext:
+        """Return a copy."""
+        return copy.copy(self)

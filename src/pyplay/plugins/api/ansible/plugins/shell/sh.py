@@ -1,0 +1,5 @@
+"""The POSIX shell."""
+
+from pyplay.plugins.api.ansible.plugins.shell import ShellBase
+
+ShellModule = ShellBase

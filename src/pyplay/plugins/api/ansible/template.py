@@ -1,0 +1,25 @@
+"""Rendering templates, and the marks of trust."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pyplay.plugins.api.ansible._internal._templating._template_vars import members_for as members_for
+from pyplay.plugins.api.templar import PluginTemplar
+from pyplay.source.text import Trusted, may_be_evaluated
+from pyplay.templating.marks import lazy
+from pyplay.templating.undefined import Undefined
+
+
+def trust_as_template(value: Any) -> Any:
+    """Mark a string as trusted, so that templates in it are rendered."""
+    return Trusted(value) if isinstance(value, str) else value
+
+
+def is_trusted_as_template(value: Any) -> bool:
+    """Whether `value` is a trusted string."""
+    return may_be_evaluated(value)
+
+
+Templar, AnsibleUndefined = PluginTemplar, Undefined
+accept_args_markers = accept_lazy_markers = lazy

@@ -1,0 +1,5 @@
+"""Splitting a command line."""
+
+from shlex import split
+
+shlex_split = split

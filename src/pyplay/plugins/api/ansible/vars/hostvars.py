@@ -1,0 +1,4 @@
+"""`hostvars` and its members."""
+
+from pyplay.plugins.api.variables import HostVars as HostVars
+from pyplay.plugins.api.variables import HostVarsVars as HostVarsVars

@@ -1,0 +1,44 @@
+"""What the `ansible.*` modules know of the run."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from pyplay.config.options import RunOptions
+    from pyplay.config.settings import Settings
+    from pyplay.plugins.api.config import PluginConfig
+    from pyplay.templating.secrets import SecretTexts
+
+
+class PluginFinder(Protocol):
+    """Finds the user, collection and built-in plugins of a run."""
+
+    def function(self, kind: str, name: str) -> Callable[..., Any] | None:
+        """Return the filter, test or lookup `name`, or None if there is none."""
+        ...
+
+    def names(self, kind: str) -> Iterator[str]:
+        """Yield the names of the built-in and the user's plugins of `kind`."""
+        ...
+
+    def locate(self, kind: str, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
+        """Return the full name and the file of a plugin, or None if there is none. Raises AuthorError."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class PluginRun:
+    """The argument of a module's `members_for`. `options` is None for a command that runs no playbook."""
+
+    settings: Settings
+    options: RunOptions | None
+    verbosity: int
+    config: PluginConfig
+    finder: PluginFinder
+    secrets: SecretTexts
+    display_class: type
