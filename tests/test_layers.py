@@ -89,7 +89,10 @@ def test_imports_point_down(path: Path) -> None:
         if package == HOST_SIDE:
             assert other == HOST_SIDE, f"{name} runs on managed hosts and must not import {target}"
         elif other == HOST_SIDE:
-            assert package == "shipping" or target in FROM_REMOTE, f"{name} imports host-side code: {target}"
+            is_ansible_api = name.startswith("plugins.api.") and target.startswith("remote.ansible.")
+            assert package == "shipping" or is_ansible_api or target in FROM_REMOTE, (
+                f"{name} imports host-side code: {target}"
+            )
         elif package and other and other != package:
             assert ORDER.index(other) > ORDER.index(package), f"{name} imports upward: {target}"
 

@@ -186,7 +186,8 @@ PLACES = [
           "cli/commands/inventory.py cli/tools/module_files.py cli/tools/vault_files.py "
           "report/atomic_files.py report/reporters/junit.py"),
     Place("PLAYBOOK.retry, the files of --tree, and a cache plugin's entries", AS_ANSIBLE,
-          "run/retry_files.py report/reporters/tree.py plugins/api/cache.py plugins/api/inventory_base.py"),
+          "run/retry_files.py report/reporters/tree.py plugins/api/ansible/plugins/cache/__init__.py "
+          "plugins/api/ansible/plugins/inventory.py"),
     Place("cached facts", OURS, "source/json_cache.py", flush_the_fact_cache),
     Place("an installed role or collection, by install", OURS, "content/install.py content/roles.py",
           "test_work_is_kept_and_named_unless_forced"),

@@ -21,7 +21,7 @@ REASONS = {
     "a part or a rewriting of text that the user wrote": {
         "actions/local/set_stats.py": 1, "engine/batch.py": 1, "explain/assignments.py": 1, "engine/render.py": 2, "graph/preview.py": 1,
         "source/splitter.py": 1, "templating/conditional.py": 1, "templating/functions.py": 1, "templating/lazy.py": 1,
-        "plugins/api/inventory_base.py": 1, "variables/magic.py": 1, "tasks/projections.py": 2,
+        "plugins/api/ansible/plugins/inventory.py": 1, "variables/magic.py": 1, "tasks/projections.py": 2,
     },
     "a constant, a number or the name of a variable": {
         "cli/playsets/project.py": 1, "playbook/fields.py": 1, "playbook/taskparse.py": 1,
@@ -30,7 +30,8 @@ REASONS = {
     },
     "a host's name, but only as a quoted string": {"tasks/delegate_vars.py": 3, "tasks/keywords.py": 1},
     "a playbook or a plugin asks for it": {
-        "templating/filters/marks.py": 1, "plugins/api/lookup_base.py": 1, "plugins/api/values.py": 2,
+        "templating/filters/marks.py": 1, "plugins/api/ansible/parsing/dataloader.py": 1,
+        "plugins/api/ansible/template.py": 1, "plugins/api/ansible/utils/unsafe_proxy.py": 1,
     },
 }  # fmt: skip
 

@@ -27,12 +27,14 @@ import pyplay.api
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
 from pyplay.config.catalogue import BASE_SETTINGS
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS
+from pyplay.config.settings import Settings
 from pyplay.planning.file import archive
 from pyplay.planning.model.records import RECORDS
 from pyplay.playset.application import Application
 from pyplay.playset.rollout import state
 from pyplay.playset.sync.store import _FORMAT as PLAYSET_FORMAT
-from pyplay.plugins.api.table import contents_table
+from pyplay.plugins.adapters.user_plugins import UserPlugins
+from pyplay.plugins.loading.importer import shim_names
 
 _FILES = {
     "runs/fails.yml": "- {hosts: localhost, gather_facts: false, tasks: [debug: , fail: ]}\n",
@@ -133,8 +135,9 @@ def _fields(kind):
 
 
 def python_names(*, imported):
-    for name, contents in contents_table().items():
-        yield from _members(f"plugins {name}", contents(), imported=imported)
+    importer = UserPlugins(Settings()).plugin_env().importer
+    for name in shim_names():
+        yield from _members(f"plugins {name}", vars(importer.module(name)), imported=imported)
     remote = Path(pyplay.__file__).with_name("remote")
     sys.path.insert(0, str(remote))
     utilities = pkgutil.walk_packages([str(remote / "ansible" / "module_utils")], "ansible.module_utils.")

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.contract.events import Fanout, Reporter, Warned
 from pyplay.plugins.adapters import ara
+from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.command_line import command_line
-from pyplay.plugins.api.display import redirect
 from pyplay.plugins.callbacks.console import Console as PluginConsole
 from pyplay.plugins.callbacks.dispatch import Callback
 from pyplay.plugins.callbacks.modules import register_modules
