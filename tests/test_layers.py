@@ -14,6 +14,7 @@ SOURCE = Path(__file__).parents[1] / "src" / "pyplay"
 ORDER = (
     "api",
     "cli",
+    "doc",
     "doctor",
     "explain",
     "pull",

@@ -156,7 +156,7 @@ def shared(*groups: Sequence[Callable[..., Any]]) -> Callable[[Callable[..., Any
     return decorate
 
 
-INVENTORY = (
+INVENTORY_SOURCES = (
     option(
         "-i",
         "--inventory",
@@ -166,7 +166,13 @@ INVENTORY = (
         metavar="SOURCE",
         help="Inventory file, directory, script, or comma-separated host list. Can be repeated.",
     ),
+)
+LIMIT = (
     option("-l", "--limit", metavar="PATTERN", help="Limit the run to these hosts; @FILE reads a list from a file."),
+)
+INVENTORY = (
+    *INVENTORY_SOURCES,
+    *LIMIT,
     option("--flush-cache", is_flag=True, help="Clear the cached facts of every host in the inventory."),
 )
 CONNECTION = (
@@ -198,10 +204,7 @@ CONNECTION = (
         help="No effect: files are transferred over the existing connection.",
     ),
 )
-BECOME = (
-    option("-b", "--become", is_flag=True, help="Run tasks as another user (default: root)."),
-    option("--become-method", metavar="METHOD", help="sudo, su, doas or a become plugin."),
-    option("--become-user", metavar="NAME", help="The user to become."),
+BECOME_PASSWORDS = (
     option("-K", "--ask-become-pass", is_flag=True, help="Ask for the become password."),
     option(
         "--become-password-file",
@@ -211,6 +214,13 @@ BECOME = (
         help="File (or script) with the become password.",
     ),
 )
+BECOME = (
+    option("-b", "--become", is_flag=True, help="Run tasks as another user (default: root)."),
+    option("--become-method", metavar="METHOD", help="sudo, su, doas or a become plugin."),
+    option("--become-user", metavar="NAME", help="The user to become."),
+    *BECOME_PASSWORDS,
+)
+
 PROJECT = (
     option(
         "-e",
@@ -221,12 +231,11 @@ PROJECT = (
     ),
     option("-M", "--module-path", multiple=True, metavar="PATH", help="Additional directories to search for modules."),
 )
-RUN = (
-    option("-C", "--check", is_flag=True, help="Change nothing; predict what would change."),
-    option("-D", "--diff", is_flag=True, help="Show how files change."),
-    option("-f", "--forks", type=PositiveInt(), metavar="N", help="Maximum number of hosts at a time."),
-    *PROJECT,
-)
+CHECK = (option("-C", "--check", is_flag=True, help="Change nothing; predict what would change."),)
+DIFF = (option("-D", "--diff", is_flag=True, help="Show how files change."),)
+FORKS = (option("-f", "--forks", type=PositiveInt(), metavar="N", help="Maximum number of hosts at a time."),)
+RUN = (*CHECK, *DIFF, *FORKS, *PROJECT)
+
 LIVE = (option("--live", is_flag=True, help="Show the output of command, shell, script and raw while they run."),)
 VAULT = (
     option(

@@ -207,8 +207,8 @@ def _runs(command: str, start: str) -> Iterable[str]:
 
 def _modules(start: str) -> Iterable[str]:
     """Return the built-in and the installed modules. The full names of the former follow once `start` has a dot."""
-    from pyplay.cli.tools.doc_files import DocFiles  # noqa: PLC0415  # only for names of modules
     from pyplay.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.doc.files import DocFiles  # noqa: PLC0415  # only for names of modules
     from pyplay.playbook.action_table import SHORT_NAMES  # noqa: PLC0415
 
     directory = os.getcwd()  # noqa: PTH109  # str paths

@@ -74,7 +74,7 @@ def command(**_params: Any) -> None:
 @PLUGINS
 def list_settings(**params: Any) -> int:
     """Describe all settings."""
-    from pyplay.cli.tools.config_text import describe_settings  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.config.listing import describe_settings  # noqa: PLC0415  # the tables of settings are long
 
     return _print_data(describe_settings(params["kind"], _plugins(params)), params["form"])
 
@@ -84,8 +84,8 @@ def list_settings(**params: Any) -> int:
 @PLUGINS
 def dump(**params: Any) -> int:
     """Show the value and origin of every setting."""
-    from pyplay.cli.tools.config_text import dump_settings, format_dump  # noqa: PLC0415  # the tables of settings are long
     from pyplay.config.catalogue import Catalogue  # noqa: PLC0415
+    from pyplay.config.listing import dump_settings, format_dump  # noqa: PLC0415  # the tables of settings are long
 
     settings = _settings(params)
     if settings.config_file is None and params["verbose"]:
@@ -121,7 +121,7 @@ def view(**params: Any) -> int:
 @PLUGINS
 def init(**params: Any) -> int:
     """Print a configuration with every setting at its default."""
-    from pyplay.cli.tools.config_text import default_config  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.config.listing import default_config  # noqa: PLC0415  # the tables of settings are long
 
     sys.stdout.write(default_config(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))
     return 0
@@ -135,8 +135,8 @@ def validate(**params: Any) -> int:
 
     Checks the configuration file or the environment. The settings of all plugins are accepted.
     """
-    from pyplay.cli.tools.config_check import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
     from pyplay.config.catalogue import Catalogue  # noqa: PLC0415
+    from pyplay.config.validation import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
 
     settings = _settings(params)
     Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for invalid values
@@ -156,9 +156,9 @@ def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
 
     Raises OptionsError for an unknown plugin.
     """
-    from pyplay.cli.tools.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
     from pyplay.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415
     from pyplay.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.doc.plugin_settings import plugin_options  # noqa: PLC0415  # the tables of settings are long
 
     if params["kind"] in ("base", "all"):
         return PLUGIN_OPTIONS

@@ -11,12 +11,12 @@ from pyplay.cli import options as o
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(o.INVENTORY[:2], o.PROJECT, o.VAULT, o.COMMON)
+@o.shared(o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
-    from pyplay.cli.tools.config_check import unknown_in_file  # noqa: PLC0415  # --help needs none of it
     from pyplay.config.settings_load import find_config  # noqa: PLC0415
+    from pyplay.config.validation import unknown_in_file  # noqa: PLC0415  # --help needs none of it
     from pyplay.doctor.examine import examine  # noqa: PLC0415
 
     findings = examine(o.request({**params, "verbose": 0}), o.caller(params))

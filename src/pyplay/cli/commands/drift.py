@@ -18,8 +18,7 @@ DRIFT_OPTIONS = (
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
-_RUN_OPTIONS = o.RUN[2:]  # without --check and --diff
-_BECOME_PASSWORDS = o.BECOME[3:]  # only the passwords: the ledger records which user each task ran as
+_BECOME_PASSWORDS = o.BECOME_PASSWORDS  # only the passwords: the ledger records which user each task ran as
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
@@ -29,7 +28,8 @@ _BECOME_PASSWORDS = o.BECOME[3:]  # only the passwords: the ledger records which
     WORKSPACE,
     LOCK,
     o.INVENTORY,
-    _RUN_OPTIONS,
+    o.FORKS,
+    o.PROJECT,
     o.CONNECTION,
     _BECOME_PASSWORDS,
     o.VAULT,

@@ -16,7 +16,7 @@ _EXPLAIN = (
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(o.INVENTORY[:1], o.PROJECT, _EXPLAIN, o.VAULT)
+@o.shared(o.INVENTORY_SOURCES, o.PROJECT, _EXPLAIN, o.VAULT)
 @click.argument("host", metavar="HOST")
 @click.argument("variable", metavar="VARIABLE")
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")

@@ -243,7 +243,7 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 @command.command("import", cls=o.Command, context_settings=_HELP)
 @o.option("--only", multiple=True, metavar="KEY", help="Import only these resources.")
 @o.option("--own", is_flag=True, help="Treat them as created by pyplay, so that --prune and destroy remove them.")
-@o.shared(STACK, WORKSPACE, LOCK, o.INVENTORY, TAGS, o.RUN[2:], o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
+@o.shared(STACK, WORKSPACE, LOCK, o.INVENTORY, TAGS, o.FORKS, o.PROJECT, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def import_resources(**params: Any) -> int:
     """Record the current state of the existing resources that playbooks manage."""

@@ -46,7 +46,9 @@ PLANNING_OPTIONS = (
     o.INVENTORY,
     TAGS,
     TARGET,
-    o.RUN[1:],  # without --check
+    o.DIFF,
+    o.FORKS,
+    o.PROJECT,
     PLAYBOOK,
     _REFUSED,
     o.CONNECTION,

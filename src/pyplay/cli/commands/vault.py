@@ -12,11 +12,11 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools import vault_files as files
 from pyplay.config.settings import load_settings
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.run.request import RunRequest
 from pyplay.run.vault_secrets import ask_hidden, vault_secrets
+from pyplay.source import vault_files as files
 from pyplay.source.diagnostic_text import render_text
 from pyplay.source.vault import VaultSecret, VaultSecrets, encrypt
 from pyplay.source.vault_sources import load_vault_secrets, split_id

@@ -1,1 +1,1 @@
-"""The implementation of the commands that run no playbook: `config`, `doc`, `install`, `module` and `vault`."""
+"""Options and output that commands share, or that are too long for a command's own file."""

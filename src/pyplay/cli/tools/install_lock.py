@@ -9,12 +9,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools.install_environment import print_warning
+from pyplay.content.environment import InstallEnvironment
 from pyplay.content.errors import ContentError
 from pyplay.content.lock import NAME, Lock, read_lock
 from pyplay.content.mirror.requirements import read_all
 from pyplay.content.requirement_files import other_requirements_files
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source.diagnostic_text import escape, render_text
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.content.mirror.requirements import ProviderRequirement
     from pyplay.content.names import Requirement
+    from pyplay.diagnostics.model import Diagnostic
 
 UPGRADE = o.option(
     "-U",
@@ -105,3 +107,18 @@ def _full_names(names: Sequence[str], sets: Sequence[RequirementSet]) -> frozens
         selected |= matches
     sources = {entry.source for entry in entries if entry.name in selected and entry.commit}
     return frozenset(selected.union(entry.name for entry in entries if entry.source in sources))
+
+
+def print_error(line: str) -> None:
+    """Print a line to standard error, with its control characters escaped."""
+    click.echo(escape(line), err=True)
+
+
+def print_warning(warning: Diagnostic) -> None:
+    """Print a warning about a requirements file to standard error."""
+    click.echo(render_text(warning), err=True)
+
+
+def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:
+    """Return the InstallEnvironment, which explains the arguments, for this process's environment and directory."""
+    return InstallEnvironment(os.environ, str(Path.cwd()), print_error, timeout=timeout, insecure=insecure, token=token)

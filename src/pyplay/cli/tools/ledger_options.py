@@ -30,9 +30,10 @@ REVERT_OPTIONS = (
     WORKSPACE,
     LOCK,
     o.INVENTORY,
-    o.RUN[2:],
+    o.FORKS,
+    o.PROJECT,
     o.CONNECTION,
-    o.BECOME[3:],
+    o.BECOME_PASSWORDS,
     o.VAULT,
     o.COMMON,
 )

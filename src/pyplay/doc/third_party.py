@@ -11,9 +11,9 @@ from __future__ import annotations
 import ast
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.cli.tools.doc_text import DocEntry, plain_text
 from pyplay.config.fragments import builtin_fragment
 from pyplay.content.plugin_refusals import unsupported_reason
+from pyplay.doc.text import DocEntry, plain_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -7,23 +7,23 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.spec import options_in
 from pyplay.actions.tables import read_table
-from pyplay.cli.tools.doc_text import module_entry
-from pyplay.cli.tools.doc_third_party import (
+from pyplay.content.collection_finder import Collections
+from pyplay.doc.text import module_entry
+from pyplay.doc.third_party import (
     SIDECAR_SUFFIXES,
     declared_options,
     has_documentation,
     role_entries,
     third_party_entry,
 )
-from pyplay.content.collection_finder import Collections
 from pyplay.shipping.search import USERS_MODULES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.cli.tools.doc_text import DocEntry
     from pyplay.config.settings import Settings
     from pyplay.content.collection_finder import Collection
+    from pyplay.doc.text import DocEntry
 
 _MODULE_SUFFIXES = ("", ".py", ".sh", ".pl", ".rb", ".ps1")
 _MULTI_PLUGIN_KINDS = ("filter", "test")

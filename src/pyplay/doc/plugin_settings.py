@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.tools.doc_files import DocFiles
-from pyplay.cli.tools.doc_text import plain_text
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS, PluginOption
 from pyplay.config.setting import Setting, SettingKind
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.doc.files import DocFiles
+from pyplay.doc.text import plain_text
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 

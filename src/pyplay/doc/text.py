@@ -153,7 +153,7 @@ def module_entry(
 
 def builtin_example(name: str) -> str:
     """Return the tasks in `module_examples.yml` that call the built-in module `name`."""
-    tasks = files("pyplay.cli.tools").joinpath("module_examples.yml").read_text(encoding="utf-8").split("\n\n")
+    tasks = files("pyplay.doc").joinpath("module_examples.yml").read_text(encoding="utf-8").split("\n\n")
     return "\n\n".join(task.strip() for task in tasks if f"\n  {name}:" in task)
 
 

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import os
 import time
-from functools import cache, partial
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
-
-import click
 
 from pyplay.config.catalogue import Catalogue
 from pyplay.config.settings import Settings, load_settings
@@ -30,7 +27,6 @@ from pyplay.content.sources_file import NAME as SOURCES
 from pyplay.content.sources_file import SourceEntry, SourceMethod, read_sources
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.source import inputs, limits
-from pyplay.source.diagnostic_text import escape, render_text
 from pyplay.source.ownership import is_world_writable
 from pyplay.source.shapes import is_map
 from pyplay.source.yaml import load_file
@@ -43,7 +39,6 @@ if TYPE_CHECKING:
     from pyplay.content.mirror.provider_source import ProviderSource
     from pyplay.content.mirror.requirements import ProviderLocation, ProviderRequirement
     from pyplay.content.server import ContentServer
-    from pyplay.diagnostics.model import Diagnostic
 
 _SILENT_SECONDS = 5  # a longer wait for a server is announced
 
@@ -51,7 +46,7 @@ _SILENT_SECONDS = 5  # a longer wait for a server is announced
 class InstallEnvironment:
     """Provides the directories, servers and HTTP clients for the commands `install`, `galaxy` and `mirror`.
 
-    These arguments come from the command line, and override the settings:
+    `print_error` shows a line on standard error. These arguments come from the command line, and override the settings:
 
     - `timeout` is how many seconds to wait for a server.
     - `insecure` disables certificate checks.
@@ -59,13 +54,14 @@ class InstallEnvironment:
     """
 
     def __init__(
-        self, environ: Mapping[str, str], cwd: str, *, timeout: int | None = None, insecure: bool = False,
-        token: str = "",
+        self, environ: Mapping[str, str], cwd: str, print_error: Callable[[str], None], *,
+        timeout: int | None = None, insecure: bool = False, token: str = "",
     ) -> None:  # fmt: skip
         self._timeout, self._insecure, self._token_option = timeout, insecure, token
         self.settings: Settings = load_settings(environ, cwd)
         limits.install(self.settings)
-        self._environ, self._netrc = environ, cache(partial(_read_netrc, environ))
+        self._environ, self._netrc = environ, cache(self._read_netrc)
+        self._print_error = print_error
         self._provider_sources: dict[ProviderLocation, ProviderSource] = {}
         self._catalogue, self._cwd = Catalogue(self.settings, environ, cwd), Path(cwd)
 
@@ -98,7 +94,7 @@ class InstallEnvironment:
             verify=not (self._insecure or (ignore and ignore.value)) if validates is None else bool(validates),
             credentials=ServerCredentials(self._netrc, url, login),
             private_archives=True,
-            sleep=_wait,
+            sleep=self._wait,
         )
 
     def _mirror_web(self, *, json_type: bool = True) -> HttpWeb:
@@ -108,7 +104,12 @@ class InstallEnvironment:
         """
         web, credentials = self.web(), read_credentials(self._environ)
         return HttpWeb(
-            web.timeout, verify=web.verify, https_only=True, json_type=json_type, credentials=credentials, sleep=_wait
+            web.timeout,
+            verify=web.verify,
+            https_only=True,
+            json_type=json_type,
+            credentials=credentials,
+            sleep=self._wait,
         )
 
     def provider_source(self, requirement: ProviderRequirement) -> ProviderSource:
@@ -129,7 +130,7 @@ class InstallEnvironment:
             services=read_services(self._environ),
             unverified=location.unverified,
             needs_keys=self._environ.get("OPENTOFU_ENFORCE_GPG_VALIDATION") == "true",
-            on_warning=_warn,
+            on_warning=self._warn,
         )
 
     def sources(
@@ -284,29 +285,27 @@ class InstallEnvironment:
         data = load_file(inputs.named_by_user(str(path)))
         return str(data.get("token") or "") if is_map(data) else ""
 
+    def _read_netrc(self) -> dict[str, str]:
+        """Return the user's netrc entries. An invalid file only causes a warning, because most servers need none."""
+        try:
+            return dict(read_netrc(self._environ))
+        except ContentError as error:
+            # The parser's message may quote a password.
+            place = error.diagnostics[0].origin or "the netrc file"
+            self._warn(f"{place} cannot be read, so no password is taken from it")
+            return {}
+
+    def _wait(self, seconds: float) -> None:
+        if seconds >= _SILENT_SECONDS:
+            self._print_error(f"the server is busy; trying again in {seconds:.0f} seconds")
+        time.sleep(seconds)
+
+    def _warn(self, message: str) -> None:
+        self._print_error(f"warning: {message}")
+
 
 def _token_login(token: str) -> Login | None:
     return FixedLogin(f"Token {token}") if token else None
-
-
-def _read_netrc(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return the user's netrc entries. An invalid file only causes a warning, because most servers need none."""
-    try:
-        return dict(read_netrc(environ))
-    except ContentError as error:
-        # The parser's message may quote a password.
-        _warn(f"{error.diagnostics[0].origin or 'the netrc file'} cannot be read, so no password is taken from it")
-        return {}
-
-
-def _wait(seconds: float) -> None:
-    if seconds >= _SILENT_SECONDS:
-        click.echo(f"the server is busy; trying again in {seconds:.0f} seconds", err=True)
-    time.sleep(seconds)
-
-
-def _warn(message: str) -> None:
-    click.echo(escape(f"warning: {message}"), err=True)
 
 
 def _collections_root(path: str) -> Path:
@@ -316,17 +315,3 @@ def _collections_root(path: str) -> Path:
     """
     directory = Path(path).expanduser().absolute()
     return directory.parent if directory.name == installed.COLLECTIONS_DIRECTORY else directory
-
-
-def print_warning(warning: Diagnostic) -> None:
-    """Print a warning about a requirements file to standard error."""
-    click.echo(render_text(warning), err=True)
-
-
-def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:
-    """Return the InstallEnvironment for this process's environment and working directory.
-
-    `InstallEnvironment` describes the arguments.
-    """
-    cwd = os.getcwd()  # noqa: PTH109  # str paths
-    return InstallEnvironment(os.environ, cwd, timeout=timeout, insecure=insecure, token=token)

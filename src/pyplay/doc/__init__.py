@@ -1,0 +1,1 @@
+"""What `pyplay doc` and `pyplay config` tell about modules, keywords and plugins. Start at `lookup.py`."""
