@@ -31,7 +31,9 @@ from pyplay.api.values import (
 from pyplay.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
+
+    from pyplay.source.shapes import JsonObject
 
 _CALLERS_OWN = ("on_event", "cwd", "env", "cancel")
 _SELECTIONS = ("limit", "tags", "target", "inventory", "done")
@@ -62,12 +64,12 @@ def apply(plan_file: Path, **options: Unpack[ApplyOptions]) -> Outcome:
     return _outcome(*_call("apply", _plain("plan_file", plan_file, Path), options, ApplyOptions))
 
 
-def _outcome(end: Mapping[str, Any], stdout: str, stderr: str) -> Outcome:
+def _outcome(end: JsonObject, stdout: str, stderr: str) -> Outcome:
     hosts = {name: HostStats(**counts) for name, counts in end["hosts"].items()}
     return Outcome(exit_code=end["code"], hosts=hosts, stdout=stdout, stderr=stderr, run_id=end["run_id"])
 
 
-def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) -> tuple[dict[str, Any], str, str]:
+def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) -> tuple[JsonObject, str, str]:
     """Run the child, and return its last record, standard output and standard error."""
     hints = get_type_hints(allowed)
     for name in sorted(options.keys() - hints.keys()):
@@ -115,7 +117,7 @@ def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) ->
         return end, _text(stdout), _text(stderr)
 
 
-def _follow(records: IO[bytes], on_event: Any) -> dict[str, Any]:
+def _follow(records: IO[bytes], on_event: Callable[[Event], object] | None) -> JsonObject:
     """Pass the child's events to `on_event`. Return the run's id, with the last record if the child has sent that."""
     run_id = None
     for line in records:

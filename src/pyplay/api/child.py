@@ -10,7 +10,7 @@ import json
 import os
 import sys
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.cli.edge import run_guarded
 from pyplay.contract.events import Reporter
@@ -23,6 +23,7 @@ from pyplay.startup.portable import allow_enough_open_files
 
 if TYPE_CHECKING:
     from pyplay.contract.events import HostEnd, PlayStart, RunEnd, TaskStart, Warned
+    from pyplay.source.shapes import JsonValue
 
 
 class _Warnings(Reporter):
@@ -33,7 +34,7 @@ class _Warnings(Reporter):
         self._records = os.fdopen(descriptor, "wb")
         self._warned: set[str] = set()
 
-    def send(self, kind: str, **values: Any) -> None:
+    def send(self, kind: str, **values: JsonValue) -> None:
         self._records.write(dump_utf8({"kind": kind, **values}).encode(errors="replace") + b"\n")
         self._records.flush()
 

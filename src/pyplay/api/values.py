@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from typing import Any, Literal, TypeAlias, TypedDict
 
+from pyplay.source.shapes import JsonObject, ResultView, Variables  # noqa: TC001  # `calls` reads these annotations
 from pyplay.startup.dataclass import dataclass
 
 Path: TypeAlias = str | os.PathLike[str]
@@ -38,7 +39,7 @@ class Event:
     task: str = ""
     host: str = ""
     status: Literal["", "ok", "changed", "skipped", "failed", "ignored", "unreachable"] = ""
-    result: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    result: ResultView = field(default_factory=dict[str, Any])
     message: str = ""
 
 
@@ -78,7 +79,7 @@ class Outcome:
 class PlanOutcome:
     """A plan. `document` is what `pyplay plan --json` prints, and `text` what `pyplay plan` prints."""
 
-    document: Mapping[str, Any] = field(repr=False)
+    document: JsonObject = field(repr=False)
     text: str = field(repr=False)
     complete: bool
     has_work: bool
@@ -112,7 +113,7 @@ class PlaybookOptions(CommonOptions, total=False):
     limit: str
     tags: Words
     skip_tags: Words
-    extra_vars: Mapping[str, Any]
+    extra_vars: Variables
     module_path: Paths
     start_at_task: str
     force_handlers: bool
@@ -136,7 +137,7 @@ class ResumeOptions(CommonOptions, total=False):
     done: str
     check: bool
     yes: bool
-    extra_vars: Mapping[str, Any]
+    extra_vars: Variables
     force_handlers: bool
     become: bool
     become_user: str
