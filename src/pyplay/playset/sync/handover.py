@@ -1,13 +1,22 @@
-"""Hand the resources of a host over to the application that the host has moved to.
+"""Hand the resources on a host from one application to another, when the host moves between them.
 
-The new application's apply adds its own claims to the ledger. The handover then drops the old application's claims on
-the same resources. It changes no host, and what only the old application managed stays with that application.
+The ledger has an *entry* for each resource, such as a file. An entry lists *claims*: one for each task that manages the
+resource. A claim names its *stack*, which for an application is the application's name. Entries are grouped and locked
+by *scope*, which is usually the host.
+
+Suppose that the host web1 moves from the application `blue` to `green`, and that both manage /etc/motd:
+
+1. Before green is applied, `claims.Reservations` finds blue's claim on /etc/motd. That would be a conflict, but
+   `Departures` shows that blue has given up web1.
+2. The apply adds green's claim, so the file now has two.
+3. `hand_over` drops blue's claim. This changes only the ledger. Destroying blue will now leave the file alone.
+4. `left_behind` lists what only blue manages on web1. It stays with blue, and the user is told.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from functools import cache, partial
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
@@ -26,55 +35,74 @@ if TYPE_CHECKING:
 _LOCK_SECONDS = 30
 
 
-def departures(ledger: Ledger, playset: str, rollout: Rollout | None = None) -> Callable[[Claim], bool]:
-    """Return a test of whether a claim belongs to an application of `playset` that has given up the claim's host.
+class Departures:
+    """Tells which hosts the applications of `playset` have given up.
 
-    The applications are those of `rollout` if it is given, and otherwise those in the ledger.
+    The applications are those of `rollout` if it is given, and otherwise those in the ledger. Each is read only once.
     """
 
-    @cache
-    def kept_hosts(name: str) -> Collection[str] | None:
-        member = rollout.members.get(name) if rollout else stored_member(ledger, playset, name)
-        if member is None:
-            return () if is_released(ledger, playset, name) else None
-        return () if member.removal else frozenset(member.target.hosts)
+    def __init__(self, ledger: Ledger, playset: str, rollout: Rollout | None = None) -> None:
+        self._ledger, self._playset, self._rollout = ledger, playset, rollout
+        self._kept_hosts: dict[str, Collection[str] | None] = {}
 
-    return lambda claim: (hosts := kept_hosts(claim.stack)) is not None and claim.host not in hosts
+    def has_left(self, claim: Claim) -> bool:
+        """Whether `claim` belongs to an application of the playset that no longer wants the claim's host."""
+        if claim.stack not in self._kept_hosts:
+            self._kept_hosts[claim.stack] = self._read_kept_hosts(claim.stack)
+        hosts = self._kept_hosts[claim.stack]
+        return hosts is not None and claim.host not in hosts
+
+    def _read_kept_hosts(self, name: str) -> Collection[str] | None:
+        """Return the hosts that the application `name` still wants, or None if the playset never had it."""
+        member = self._rollout.members.get(name) if self._rollout else stored_member(self._ledger, self._playset, name)
+        if member is None:
+            return () if is_released(self._ledger, self._playset, name) else None
+        return () if member.removal else frozenset(member.target.hosts)
 
 
 def hand_over(
-    ledger: Ledger, name: str, scopes: Collection[str], has_left: Callable[[Claim], bool]
+    ledger: Ledger, successor: str, scopes: Collection[str], has_left: Callable[[Claim], bool]
 ) -> dict[str, list[str]]:
-    """Leave the resources that the application `name` manages in `scopes` to it alone. Raises LedgerError.
+    """Drop the claims of departed applications on what the application `successor` manages in `scopes`.
 
-    `has_left` selects the claims to drop. Returns the hosts that each other application has handed over.
+    Returns the hosts that each of those applications has handed over. Raises LedgerError.
     """
+    if not scopes:
+        return {}
     hosts: defaultdict[str, set[str]] = defaultdict(set)
 
-    def batch(scope: str) -> Transaction:
+    def changes_in(scope: str) -> Transaction:
         entries = ledger.entries(scope)
-        own = {key.id for key, entry in entries.items() if _is_managed_by(entry, name)}
+        managed = {key.id for key, entry in entries.items() if _is_managed_by(entry, successor)}
         changed: list[LedgerEntry] = []
         for key, entry in entries.items():
-            given = [
-                claim
-                for claim in entry.claims
-                if claim.stack != name and (key.id in own or not own.isdisjoint(claim.along)) and has_left(claim)
-            ]
-            for claim in given:
+            is_managed = key.id in managed
+            # A claim's `along` names the resources that brought this one in, such as the package that needs it.
+            claims = [claim for claim in entry.claims if is_managed or not managed.isdisjoint(claim.along)]
+            if dropped := [claim for claim in claims if claim.stack != successor and has_left(claim)]:
+                # A host reports a package's dependencies only once, so the successor has no claims of its own on them.
+                inherited = [] if is_managed else [replace(claim, stack=successor) for claim in dropped]
+                changed.append(_exchange_claims(entry, dropped, inherited))
+            for claim in dropped:
                 hosts[claim.stack].add(claim.host)
-            # A host reports a package's dependencies only once, so the new application inherits those claims.
-            inherited = [replace(claim, stack=name) for claim in given if key.id not in own]
-            claims = {claim.claimant: claim for claim in (*inherited, *entry.claims) if claim not in given}
-            changed += [replace(entry, claims=tuple(claims.values()))] if given else []
         return Transaction(put=[*changed], durable=True)
 
-    if scopes:
-        with Locks(ledger, "playset handover", timeout=_LOCK_SECONDS) as locks:
-            locks.take([scope_lock(scope) for scope in scopes])
-            for scope in scopes:
-                update(ledger, partial(batch, scope))
-    return {other: sorted(names) for other, names in sorted(hosts.items())}
+    with Locks(ledger, "playset handover", timeout=_LOCK_SECONDS) as locks:
+        locks.take([scope_lock(scope) for scope in scopes])
+        for scope in scopes:
+            update(ledger, partial(changes_in, scope))
+    return {predecessor: sorted(names) for predecessor, names in sorted(hosts.items())}
+
+
+def _exchange_claims(entry: LedgerEntry, dropped: Collection[Claim], inherited: Collection[Claim]) -> LedgerEntry:
+    """Return `entry` with `inherited` in place of `dropped`. A task that already has a claim keeps that one."""
+    by_task = {claim.claimant: claim for claim in inherited}
+    by_task |= {claim.claimant: claim for claim in entry.claims if claim not in dropped}
+    return replace(entry, claims=tuple(by_task.values()))
+
+
+def _is_managed_by(entry: LedgerEntry, stack: str) -> bool:
+    return any(claim.stack == stack and not claim.implied for claim in entry.claims)
 
 
 def left_behind(ledger: Ledger, stack: str, scopes: Collection[str], hosts: Collection[str]) -> list[str]:
@@ -88,7 +116,3 @@ def left_behind(ledger: Ledger, stack: str, scopes: Collection[str], hosts: Coll
             if claim.stack == stack and claim.host in hosts and claim.present and not claim.implied
         }
     )
-
-
-def _is_managed_by(entry: LedgerEntry, stack: str) -> bool:
-    return any(claim.stack == stack and not claim.implied for claim in entry.claims)

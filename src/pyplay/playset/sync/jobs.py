@@ -19,7 +19,7 @@ from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, JobEnd, Member, Rollout
 from pyplay.playset.sync.claims import SHARED, Reservations
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
-from pyplay.playset.sync.handover import departures, hand_over, left_behind
+from pyplay.playset.sync.handover import Departures, hand_over, left_behind
 from pyplay.playset.sync.outcomes import drift_outcome, orphans_of
 from pyplay.playset.text import join_names
 
@@ -70,7 +70,7 @@ class ProcessJobs:
         try:
             with self._commands(playset, member.target, "plan") as commands:
                 plan = commands.plan(stack=stack, prune=member.is_rolled_back and member.prunes)
-            has_left = departures(self._ledger, playset.name, by_stack)
+            has_left = Departures(self._ledger, playset.name, by_stack).has_left
             self.reservations.take(stack, plan, playset.shared_resources, has_left)
         except (CommandError, AuthorError, OSError) as error:
             return {"error": _outcome_of(error).reason}
@@ -106,7 +106,7 @@ class ProcessJobs:
 
     def _sync(self, member: Member, commands: Commands) -> JobEnd:
         """Plan and apply, and then take over the resources on the hosts that came from other applications."""
-        playset, has_left = commands.playset, departures(self._ledger, commands.playset.name)
+        playset, has_left = commands.playset, Departures(self._ledger, commands.playset.name).has_left
         plan = commands.plan(save=True, prune=member.is_rolled_back and member.prunes)
         scopes = self.reservations.take(member.name, plan, playset.shared_resources, has_left)
         outcome = commands.apply()
