@@ -14,7 +14,7 @@ from pyplay.diagnostics.model import AD_HOC, Origin
 from pyplay.doctor import differences
 from pyplay.doctor.findings import Findings
 from pyplay.doctor.plugins import PluginCheck
-from pyplay.engine.render import flattened
+from pyplay.engine.render import comma_joined, flattened
 from pyplay.engine.strategy.registry import find_strategy
 from pyplay.graph.variables import templates_in
 from pyplay.inventory.model import LOCALHOST_NAMES
@@ -51,10 +51,11 @@ def examine(request: RunRequest, caller: Caller) -> Findings:
     return _Examination(project).run()
 
 
-class _Examination:
-    """One examination. It is the `Guide` of `Reachable`, and so takes every condition as unknown."""
+class _Examination(Reachable):
+    """One examination. It takes every condition as unknown."""
 
     def __init__(self, project: Project) -> None:
+        super().__init__(project.loader)
         self._project, self._findings = project, Findings()
         self._plugins = PluginCheck(project, self._findings)
         self._checked: set[object] = set()  # template files and mappings of variables
@@ -119,20 +120,19 @@ class _Examination:
             hosts = self._hosts(play)
             with self._noting_errors():
                 self._play(play, hosts, variables)
-            walk = Reachable(project.loader, play, self)
-            for task, certain in walk:
+            for task, position in self.walk_play(play):
                 project.services.add_role_plugins()
-                self._task(play, task, certain=certain)
+                self._task(play, task, certain=position.certain)
                 if self._runs_with_our_python(task, hosts, variables.templar(None, play, task).scope):
-                    self._module_libraries(task, certain=certain)
-                for name in differences.of_task(play, task, rescued=task in walk.rescued):
+                    self._module_libraries(task, certain=position.certain)
+                for name in differences.of_task(play, task, rescued=position.rescued):
                     self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
         if not self._findings.blockers:  # otherwise it would mostly repeat them in other words
             with self._noting_errors():
                 check_syntax(project, plays, variables)
 
     def _hosts(self, play: Play) -> Sequence[str]:
-        pattern = ",".join(map(str, flattened(play.hosts)))
+        pattern = comma_joined(play.hosts)
         pattern = "all" if has_template(pattern) else pattern
         return select_names(self._project.inventory, pattern, limit=self._project.options.limit)
 
@@ -221,13 +221,6 @@ class _Examination:
             file = self._project.search.find(task.action, roles=roles, collections=task.collections)
             if not file.builtin:
                 self._plugins.libraries(f"the module {task.action}", file.place, task.origin, certain=certain)
-
-    def runs(self, task: Task) -> bool | None:
-        return None if task.when else True
-
-    def text(self, template: str, task: Task) -> str | None:
-        del template, task
-        return None
 
     def stopped(self, include: Task, error: AuthorError | None, *, certain: bool) -> None:
         if error is None:

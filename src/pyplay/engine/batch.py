@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.engine.failed_hosts import without
 from pyplay.engine.iterator import PlayIterator
 from pyplay.engine.render import Renderer
-from pyplay.engine.selection import walk
 from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
 from pyplay.playbook.tags import matches
+from pyplay.playbook.walk import tasks_of
 from pyplay.source.text import Trusted, may_be_evaluated
 
 if TYPE_CHECKING:
@@ -108,7 +108,7 @@ class Batch:
 
     def define(self, blocks: Iterable[Block], include: Task | None = None) -> None:
         """Send the definitions of the tasks in `blocks` to the workers. `include` is the task that loaded them."""
-        tasks = list(walk(blocks))
+        tasks = tasks_of(blocks)
         if include is not None:
             self._included_by.update((task.id, include) for task in tasks)
         if tasks:

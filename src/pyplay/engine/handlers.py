@@ -8,8 +8,8 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.render import flattened
-from pyplay.engine.selection import walk
 from pyplay.playbook.model import Block
+from pyplay.playbook.walk import tasks_of
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ class Handlers:
 
         Each use of a role adds its handlers again, with the variables of that use.
         """
-        tasks = list(walk([block]))
+        tasks = tasks_of([block])
         self.block.tasks.extend(tasks)
         self._by_notification.clear()
         named: dict[str, Task] = {}

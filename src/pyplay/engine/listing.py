@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.engine.render import Renderer, flattened
-from pyplay.engine.selection import select
 from pyplay.inventory.patterns import select as select_hosts
 from pyplay.playbook.compile import compile_play
-from pyplay.playbook.model import Block
 from pyplay.playbook.tags import matches
+from pyplay.playbook.walk import walk
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -18,7 +17,7 @@ if TYPE_CHECKING:
     from pyplay.config.options import RunOptions
     from pyplay.engine.context import TemplarSource
     from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Task
+    from pyplay.playbook.model import Play
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,23 +81,13 @@ def list_plays(
 
 
 def _tasks(play: Play, renderer: Renderer, options: RunOptions) -> Iterator[ListedTask]:
-    def is_selected(task: Task) -> bool:
-        return matches(renderer.tags(task), options.tags, options.skip_tags)
 
-    for task in _main_tasks(select(compile_play(play), is_selected)):
-        if not task.implicit:
+    for task, position in walk(compile_play(play)):
+        # Ansible does not list `rescue` and `always` either.
+        if not (task.implicit or position.cleanup) and matches(renderer.tags(task), options.tags, options.skip_tags):
             yield ListedTask(
                 task.label if task.name else task.action, tuple(sorted(set(renderer.tags(task)))), task.address
             )
-
-
-def _main_tasks(items: Iterable[Task | Block]) -> Iterator[Task]:
-    """Yield the tasks outside `rescue` and `always`, which Ansible does not list either."""
-    for item in items:
-        if isinstance(item, Block):
-            yield from _main_tasks(item.tasks)
-        else:
-            yield item
 
 
 def as_text(
@@ -107,7 +96,7 @@ def as_text(
     """Return the lines of one play as `ansible-playbook` prints them; the listings can be combined."""
     lines = [f"  play #{play.number} ({','.join(play.pattern)}): {play.name}\tTAGS: [{','.join(play.tags)}]"]
     if hosts:
-        lines += [f"    pattern: {_format_list(play.pattern)}", f"    hosts ({len(play.hosts)}):"]
+        lines += [f"    pattern: {list(play.pattern)}", f"    hosts ({len(play.hosts)}):"]
         lines += [f"      {host}" for host in play.hosts]
     if tasks:
         lines.append("    tasks:")
@@ -117,7 +106,3 @@ def as_text(
     if tags:
         lines.append(f"      TASK TAGS: [{', '.join(play.task_tags)}]")
     return "\n".join(lines) + "\n"
-
-
-def _format_list(names: Iterable[Any]) -> str:
-    return repr([str(name) for name in names])

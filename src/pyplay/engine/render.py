@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.inventory.patterns import select_names
 from pyplay.playbook.model import TaskKind
 from pyplay.source.text import Trusted, origin_of
 from pyplay.source.vault import Secret
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from pyplay.engine.context import TemplarSource
+    from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
     from pyplay.templating.templar import Templar
@@ -169,7 +171,14 @@ class Renderer:
     def play_name(self) -> str:
         """Return the play's rendered name, or its hosts if it is unnamed. Raises TemplateError."""
         raw = self._play.name if self._play.name is not None else self._play.hosts
-        return ",".join(map(str, flattened(self.keyword(raw, "name")))).strip()
+        return comma_joined(self.keyword(raw, "name")).strip()
+
+    def known_hosts(self, inventory: Inventory, limit: str | None) -> Sequence[str]:
+        """Return the play's hosts before the run starts, or nothing if only the run can tell them."""
+        try:
+            return select_names(inventory, comma_joined(self.value(self._play.hosts)), limit=limit)
+        except AuthorError:  # reported or resolved when the play starts
+            return ()
 
 
 def _default_name(task: Task) -> str:
@@ -185,3 +194,8 @@ def flattened(value: Any) -> list[Any]:
         parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # values are of any type
         return [inner for part in parts for inner in flattened(part)]
     return [] if value is None else [value]
+
+
+def comma_joined(value: object) -> str:
+    """Return a value that may be a list, such as a play's `hosts`, as one text."""
+    return ",".join(map(str, flattened(value)))

@@ -8,7 +8,7 @@ from pyplay.playbook.model import Block, Task, TaskKind
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
 
 def select(blocks: Iterable[Block], is_selected: Callable[[Task], bool]) -> list[Block]:
@@ -38,17 +38,6 @@ def _select_items(items: Iterable[Task | Block], is_selected: Callable[[Task], b
         elif is_flush(item) or (not item.implicit and is_selected(item)):
             selected.append(item)
     return selected
-
-
-def walk(items: Iterable[Task | Block]) -> Iterator[Task]:
-    """Yield every task in the order written: tasks, then rescue, then always of each block."""
-    for item in items:
-        if isinstance(item, Block):
-            yield from walk(item.tasks)
-            yield from walk(item.rescue)
-            yield from walk(item.always)
-        else:
-            yield item
 
 
 def is_flush(task: Task) -> bool:

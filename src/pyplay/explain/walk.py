@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import InventoryError, OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.engine.render import flattened
+from pyplay.engine.render import comma_joined
 from pyplay.explain import assignments
 from pyplay.explain.place import NoLookups, Place, Shared
 from pyplay.inventory.patterns import select_names
@@ -54,13 +54,14 @@ def explain(request: RunRequest, caller: Caller, host: str, variable: str, *, re
     return {"host": host, "variable": variable, "places": walk.places, "notes": list(walk.notes)}
 
 
-class _Walk:
-    """Explains a variable before and after each task. It is the `Guide` of `Reachable`.
+class _Walk(Reachable):
+    """Explains a variable before and after each task.
 
     `places` holds an explanation for each place at which it changes, also back to an earlier one.
     """
 
     def __init__(self, project: Project, shared: Shared, host: str, name: str, path: str) -> None:
+        super().__init__(project.loader)
         self._project, self._shared, self._host, self._name, self._path = project, shared, host, name, path
         self._plays = [play for _, plays in project.load_plays() for play in plays]
         self._play = project.loader.empty_play(project.directory)
@@ -72,10 +73,10 @@ class _Walk:
 
     def run(self) -> None:
         plays = [play for play in self._plays if self._has_host(play)]
-        for self._play in plays:  # the guide's methods need the current play
+        for self._play in plays:  # `runs` and `text` need the current play
             self._follow(self._play)
         if not plays:
-            self._visit(None, "inventory", None)
+            self._explain_at(None, "inventory", None)
         if self._plays and not plays:
             self.notes[f"no play runs on {self._host}, so only the inventory and -e count"] = None
         for task in filter(assignments.sets_for_delegate, self._project.loader.tasks.values()):
@@ -91,27 +92,31 @@ class _Walk:
         pattern = Place(self._shared, self._variables.templar(None, play)).value(play.hosts)
         if unknown_in(pattern) is not None:
             return True
-        return self._host in select_names(self._project.inventory, ",".join(map(str, flattened(pattern))))
+        return self._host in select_names(self._project.inventory, comma_joined(pattern))
 
     def _follow(self, play: Play) -> None:
         assigned, read = self._shared.assigned, self._project.loader.read_file
         for name, definitions in assigned.items():
             assigned[name] = [definition for definition in definitions if definition.rank not in assignments.PLAY_RANKS]
         self._assign(assignments.of_play(play, self._place(None), read))
-        self._visit(None, "play", play)
+        self._explain_at(None, "play", play)
         made = []
-        for task, certain in Reachable(self._project.loader, play, self):
-            self._visit(task, "task", task)
-            made = list(assignments.of_task(play, task, self._place(task), read, certain=certain))
+        for task, position in self.walk_play(play):
+            self._explain_at(task, "task", task)
+            made = list(assignments.of_task(play, task, self._place(task), read, certain=position.certain))
             self._assign(made)
-            if certain and task.kind is TaskKind.META and task.args.get("_raw_params") in ("end_host", "end_play"):
+            if (
+                position.certain
+                and task.kind is TaskKind.META
+                and task.args.get("_raw_params") in ("end_host", "end_play")
+            ):
                 break
             if short_name(task.resolved_action) in ("add_host", "group_by"):
                 self.notes[
                     f"'{task.label}' ({task.origin}) may change groups and their variables; that is not followed"
                 ] = None
         if made:
-            self._visit(None, "end of play", play)
+            self._explain_at(None, "end of play", play)
 
     def _assign(self, definitions: Iterable[tuple[str, Definition]]) -> None:
         for name, definition in definitions:
@@ -121,7 +126,7 @@ class _Walk:
     def _place(self, task: Task | None) -> Place:
         return Place(self._shared, self._variables.templar(self._host, self._play, task))
 
-    def _visit(self, task: Task | None, kind: str, subject: Play | Task | None) -> None:
+    def _explain_at(self, task: Task | None, kind: str, subject: Play | Task | None) -> None:
         place = self._place(task)
         explanation = place.explain(self._name, self._path)
         if explanation["state"] == "undefined":
@@ -131,7 +136,7 @@ class _Walk:
             return
         where: dict[str, Any] = {"kind": kind}
         if subject is not None:
-            name = task.label if task else self._play.name or ",".join(map(str, flattened(self._play.hosts)))
+            name = task.label if task else self._play.name or comma_joined(self._play.hosts)
             where |= {"name": str(name), "file": subject.origin.path, "line": subject.origin.line}
         self._latest = explanation
         self.places.append({"first_seen": where, "tasks": int(task is not None), **explanation})

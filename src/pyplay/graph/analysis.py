@@ -24,8 +24,9 @@ from pyplay.graph.ordering import reorder
 from pyplay.graph.preview import Preview
 from pyplay.graph.references import fact_dependencies, forward_references, named_dependencies, variable_dependencies
 from pyplay.graph.resources import Use, resource_dependencies, uses_of
-from pyplay.graph.units import Unit, members_of, tasks_of
+from pyplay.graph.units import Unit, members_of
 from pyplay.playbook.model import Block, Task
+from pyplay.playbook.walk import tasks_of, walk
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
@@ -86,7 +87,7 @@ class Analysis:
     @property
     def rescued(self) -> set[Task]:
         """The tasks that are inside a block with a `rescue`. Only the blocks among `items` count."""
-        return {task for body in _rescued_bodies(self.items) for task in body}
+        return {task for task, position in walk(self.items) if position.rescued}
 
     def groups(self) -> Iterator[HostGroup]:
         """Yield the groups of hosts on which the tasks touch the same resources."""
@@ -154,12 +155,8 @@ class Analysis:
 
     def _guarded_task_lists(self, items: Sequence[Unit]) -> list[list[Task]]:
         """Return one list of tasks for each `rescue`: the tasks whose failure it handles."""
-        bodies = _rescued_bodies(items)
+        bodies = [tasks_of(member.tasks) for member in members_of(items) if isinstance(member, Block) and member.rescue]
         return [tasks_of(items), *bodies] if self._guarded else bodies
-
-
-def _rescued_bodies(items: Sequence[Unit]) -> list[list[Task]]:
-    return [tasks_of(member.tasks) for member in members_of(items) if isinstance(member, Block) and member.rescue]
 
 
 def _forward_dependencies(tasks: Sequence[Task], dependencies: Iterable[Dependency]) -> list[Dependency]:

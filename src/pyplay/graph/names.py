@@ -13,9 +13,10 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.graph.links import makes_link
-from pyplay.graph.units import Unit, members_of, tasks_of
+from pyplay.graph.units import Unit, members_of
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.playbook.walk import tasks_of
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:

@@ -9,9 +9,10 @@ from typing import TYPE_CHECKING
 
 from pyplay.graph.algorithms import sort
 from pyplay.graph.model import Dependency, Edge, Graph, Node, NodeKind
-from pyplay.graph.units import Unit, label_of, tasks_of, units_of
+from pyplay.graph.units import Unit, label_of, units_of
 from pyplay.graph.validation import check_cycles
 from pyplay.playbook.model import Block
+from pyplay.playbook.walk import tasks_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

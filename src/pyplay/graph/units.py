@@ -10,6 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.playbook.walk import marks_end_of_role
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -23,22 +24,17 @@ def units_of(items: Iterable[Unit]) -> Iterator[Unit]:
     for item in items:
         if isinstance(item, Block) and not item.guarded:
             yield from units_of(item.tasks)
-        elif not _marks_end_of_role(item):
+        elif not marks_end_of_role(item):
             yield item
 
 
 def members_of(items: Iterable[Unit]) -> Iterator[Unit]:
     """Yield all blocks and tasks, at any depth, in the order in which they are written."""
     for item in items:
-        if not _marks_end_of_role(item):
+        if not marks_end_of_role(item):
             yield item
         if isinstance(item, Block):
             yield from members_of((*item.tasks, *item.rescue, *item.always))
-
-
-def tasks_of(items: Iterable[Unit]) -> list[Task]:
-    """Return all tasks, at any depth, in the order in which they are written."""
-    return [member for member in members_of(items) if isinstance(member, Task)]
 
 
 def is_include(task: Task) -> bool:
@@ -65,8 +61,3 @@ def label_of(unit: Unit) -> str:
     if isinstance(unit, Block):
         return str(unit.name or "block")
     return "flush_handlers" if unit.implicit else str(unit.label)
-
-
-def _marks_end_of_role(item: Unit) -> bool:
-    """Whether `item` is the internal `meta` task that the compiler adds after a role. The graph ignores it."""
-    return isinstance(item, Task) and item.implicit and item.args.get("_raw_params") != "flush_handlers"

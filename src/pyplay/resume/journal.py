@@ -12,10 +12,10 @@ from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.render import flattened
-from pyplay.engine.selection import walk
 from pyplay.engine.state import Phase
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Block
+from pyplay.playbook.walk import tasks_of
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_key
 
@@ -216,7 +216,7 @@ class ProgressJournal:
 
     def stage_began(self, units: Sequence[Task | Block], rescued: Collection[Task], hosts: Sequence[str]) -> None:
         """Remember the blocks of the stage, which the hosts' states do not show."""
-        self.staged.update((task, unit) for unit in units if isinstance(unit, Block) for task in walk([unit]))
+        self.staged.update((task, unit) for unit in units if isinstance(unit, Block) for task in tasks_of([unit]))
         self.rescued.update(rescued)
         self.last_stages.update(dict.fromkeys(hosts, units))
 

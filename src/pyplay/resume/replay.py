@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.contract.messages import ItemResult, LoopStart, TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.outcome import skip
-from pyplay.engine.selection import walk
 from pyplay.inventory.patterns import names_within
 from pyplay.playbook.addresses import stable_address
 from pyplay.playbook.model import Task
+from pyplay.playbook.walk import tasks_of
 from pyplay.resume.checkpoint import Stop
 from pyplay.resume.cursor import Cursor
 from pyplay.resume.fingerprints import Fingerprints, include_items, step_address
@@ -391,7 +391,7 @@ class Replay(ProgressJournal):
         pending = self._pending_now[host] = dict(cursor.stop.pending)
         self.files.labels.update((key, labels.get(key, key)) for key in pending)
         tasks = self.context.loader.tasks.values()
-        for key in sorted(pending.keys() - map(handler_key, walk([batch.handlers.block]))):
+        for key in sorted(pending.keys() - map(handler_key, tasks_of([batch.handlers.block]))):
             own = (task for task in tasks if task.play_id == batch.play.id)
             notifiers = [task for task in own if name_digest(stable_address(task.address)) == pending[key]]
             others = (handler_key(task) for task in tasks if task.play_id != batch.play.id)

@@ -13,9 +13,8 @@ from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.play_run import PlayRun
 from pyplay.engine.render import Renderer
-from pyplay.engine.selection import walk
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import Block
+from pyplay.playbook.walk import tasks_of, walk
 from pyplay.resume import checkpoint_files
 from pyplay.resume.checkpoint import Checkpoint, Step, Stop, save
 from pyplay.resume.configuration import configuration_of
@@ -156,7 +155,7 @@ class _Maker:
         # The graph strategy goes on with other tasks after a failure, so its cleanup tasks need not be the last ones.
         staged = self._journal.staged
         units = {staged[entry.task] for entry in places if entry.has_failed and entry.task in staged}
-        if cleanup := {task for unit in units for task in _cleanup_tasks(unit)}:
+        if cleanup := {task for task, position in walk(units) if position.cleanup}:
             has_recovered = has_recovered or any(entry.task in cleanup for entry in kept)
             kept = [entry for entry in kept if entry.task not in cleanup]
             places = [e for e in kept if e in places or (e.has_failed and staged.get(e.task) in units)]
@@ -174,7 +173,7 @@ class _Maker:
         elif not upcoming:
             description = f"stopped after '{kept[-1].task.label}'" if kept else "stopped before its first task"
         pending = dict(self._journal.pending.of(host))
-        staged_tasks = set(walk([Block(tasks=[*self._journal.last_stages.get(host, ())])]))
+        staged_tasks = set(tasks_of(self._journal.last_stages.get(host, ())))
         unstarted = staged_tasks.difference(entry.task for entry in kept)
         return Stop(
             description=description,
@@ -328,13 +327,6 @@ class _Maker:
         fingerprint = self._fingerprints.of(entry.task, host, produced, entry.ended, with_loop=False)
         step = self._step(entry, host, produced)
         return replace(step, outcome=None, fingerprint=fingerprint, namesakes=namesakes, doubt=entry.doubt)
-
-
-def _cleanup_tasks(block: Block) -> Iterator[Task]:
-    """Yield the tasks of all `rescue` and `always` sections in `block`."""
-    yield from walk([Block(tasks=[*block.rescue, *block.always])])
-    for item in block.tasks:
-        yield from _cleanup_tasks(item) if isinstance(item, Block) else ()
 
 
 def _is_unreachable(outcome: object) -> bool:

@@ -10,10 +10,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.cluster import not_on_cluster
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.model import Diagnostic
-from pyplay.engine.render import Renderer, flattened
+from pyplay.engine.render import Renderer
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
 from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.inventory.patterns import select_names
 from pyplay.run.variables import LazyVariables
 
 if TYPE_CHECKING:
@@ -108,12 +107,9 @@ class _Zones:
 
     def _hosts(self) -> dict[str, Play]:
         """Return the hosts that are known before the run, each with its first play."""
-        hosts: dict[str, Play] = {}
-        for play in reversed(self._plays):
-            try:
-                pattern = ",".join(map(str, flattened(Renderer(self._variables, play).value(play.hosts))))
-                names = select_names(self._project.inventory, pattern, limit=self._project.options.limit)
-            except AuthorError:  # reported or resolved when the play starts
-                continue
-            hosts |= dict.fromkeys(names, play)
-        return hosts
+        inventory, limit = self._project.inventory, self._project.options.limit
+        return {
+            host: play
+            for play in reversed(self._plays)
+            for host in Renderer(self._variables, play).known_hosts(inventory, limit)
+        }

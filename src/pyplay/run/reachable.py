@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import re
+from abc import ABC, abstractmethod
 from glob import escape, glob
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.includes import ROLE_OPTIONS
-from pyplay.graph.units import is_include, members_of, tasks_of
+from pyplay.graph.units import is_include
 from pyplay.playbook.compile import compile_handlers, compile_play, role_handlers
-from pyplay.playbook.model import Block, TaskKind
+from pyplay.playbook.model import TaskKind
+from pyplay.playbook.walk import Position, Visitor
 from pyplay.source.booleans import read_boolean
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, origin_of
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator
 
     from pyplay.playbook.loader import PlaybookLoader
     from pyplay.playbook.model import Play, Task
@@ -26,69 +28,60 @@ _TEMPLATE = re.compile(r"\{\{.*?\}\}", re.DOTALL)
 _LITERAL = re.compile(r"[^/*]*\w[^/*]*")
 
 
-class Guide(Protocol):
-    """Tells the walk what is known about a task, and learns where it could not go on."""
+class Reachable(Visitor, ABC):
+    """A walk that follows includes. A subclass says what it knows about conditions and templates."""
+
+    def __init__(self, loader: PlaybookLoader) -> None:
+        self._loader = loader
+        self._open: list[Task] = []  # the includes around the current task
 
     def runs(self, task: Task) -> bool | None:
         """Whether the conditions of `task` hold, or None if only a run can tell."""
-        ...
+        return None if task.when else True
 
     def text(self, template: str, task: Task) -> str | None:
         """Return `template` as `task` renders it, or None if only a run can."""
-        ...
+        del template, task
+        return None
 
+    @abstractmethod
     def stopped(self, include: Task, error: AuthorError | None, *, certain: bool) -> None:
         """Note an include whose tasks cannot be read (`error`), or whose target only a run can name."""
-        ...
 
+    def walk_play(self, play: Play) -> Iterator[tuple[Task, Position]]:
+        """Yield the tasks that `play` may run, and then its handlers."""
+        self._open.clear()  # the caller may have left the previous play early
+        yield from self.walk(compile_play(play))
+        yield from self.walk(compile_handlers(play), Position(certain=False))
 
-class Reachable:
-    """Iterates over the tasks of `play` in order, each with whether it is certain to run. Handlers come last.
+    def visit(self, task: Task, position: Position) -> Iterator[tuple[Task, Position]]:
+        """Yield `task`, unless it is known to be skipped, and then the tasks that it includes."""
+        runs = False if task.implicit else self.runs(task)
+        if runs is False:
+            return
+        position = position._replace(certain=position.certain and runs is True and task.loop is None)
+        yield task, position
+        if is_include(task) and all(task.origin != outer.origin for outer in self._open):
+            self._open.append(task)
+            expand = self._role if task.kind is TaskKind.INCLUDE_ROLE else self._files
+            yield from expand(task, position)
+            self._open.pop()
 
-    `rescued` holds the tasks so far that a `rescue` protects.
-    """
-
-    def __init__(self, loader: PlaybookLoader, play: Play, guide: Guide) -> None:
-        self._loader, self._play, self._guide = loader, play, guide
-        self._open: list[Task] = []  # the includes around the current task
-        self.rescued: set[Task] = set()
-
-    def __iter__(self) -> Iterator[tuple[Task, bool]]:
-        yield from self._walk(compile_play(self._play), certain=True)
-        yield from self._walk(compile_handlers(self._play), certain=False)
-
-    def _walk(self, blocks: Sequence[Block], *, certain: bool) -> Iterator[tuple[Task, bool]]:
-        guarded = [block for block in members_of(blocks) if isinstance(block, Block) and block.rescue]
-        rescuing = {task for block in guarded for task in tasks_of(block.rescue)}
-        self.rescued.update(task for block in guarded for task in tasks_of(block.tasks))
-        if self._open and self._open[-1] in self.rescued:
-            self.rescued.update(tasks_of(blocks))
-        for task in tasks_of(blocks):
-            runs = False if task.implicit else self._guide.runs(task)
-            if runs is False:
-                continue
-            is_certain = certain and runs is True and task.loop is None and task not in rescuing
-            yield task, is_certain
-            if is_include(task) and all(task.origin != outer.origin for outer in self._open):
-                self._open.append(task)
-                expand = self._role if task.kind is TaskKind.INCLUDE_ROLE else self._files
-                yield from expand(task, certain=is_certain)
-                self._open.pop()
-
-    def _files(self, task: Task, *, certain: bool) -> Iterator[tuple[Task, bool]]:
+    def _files(self, task: Task, position: Position) -> Iterator[tuple[Task, Position]]:
         raw = task.args.get("_raw_params") or task.args.get("file")
         name = self._known(raw, task)
         folders = [path.removesuffix("/x") for path in self._loader.searched_tasks("x", task)]
         names = [str(name)] if name is not None else list(filter(self._holds_tasks, files_like(str(raw), folders)))
         if not names:
-            self._guide.stopped(task, None, certain=certain)
+            self.stopped(task, None, certain=position.certain)
+        position = position._replace(certain=position.certain and name is not None)
         for path in names:
             try:
                 blocks = self._loader.load_tasks(path, task)
             except AuthorError as error:
-                self._guide.stopped(task, error, certain=certain and name is not None)
+                self.stopped(task, error, certain=position.certain)
             else:
-                yield from self._walk(blocks, certain=certain and name is not None)
+                yield from self.walk(blocks, position)
 
     def _holds_tasks(self, path: str) -> bool:
         """Whether a file that a templated name matches is a list of tasks, rather than a playbook or variables."""
@@ -100,27 +93,27 @@ class Reachable:
             is_map(item) and not {"hosts", "import_playbook"} & item.keys() for item in content
         )
 
-    def _role(self, task: Task, *, certain: bool) -> Iterator[tuple[Task, bool]]:
+    def _role(self, task: Task, position: Position) -> Iterator[tuple[Task, Position]]:
         written = {"name": task.args.get("name") or task.args.get("role")}
         written |= {key: task.args[key] for key in ROLE_OPTIONS if key in task.args}
         options: dict[str, Any] = {key: self._known(raw, task) for key, raw in written.items()}
         if None in options.values():
-            self._guide.stopped(task, None, certain=certain)
+            self.stopped(task, None, certain=position.certain)
             return
         try:
             role, blocks = self._loader.load_role(str(options.pop("name")), task, **options)
         except AuthorError as error:
-            self._guide.stopped(task, error, certain=certain)
+            self.stopped(task, error, certain=position.certain)
             return
         if read_boolean(options.get("public")):
-            self._play.roles.append(role)
-        yield from self._walk(blocks, certain=certain)
-        yield from self._walk(role_handlers(role), certain=False)
+            self._loader.plays[task.play_id].roles.append(role)
+        yield from self.walk(blocks, position)
+        yield from self.walk(role_handlers(role), position._replace(certain=False))
 
     def _known(self, raw: Any, task: Task) -> Any:
         if not (isinstance(raw, str) and has_template(raw)):
             return raw
-        text = self._guide.text(raw, task)
+        text = self.text(raw, task)
         return None if text is None else Trusted(text, origin_of(raw))
 
 

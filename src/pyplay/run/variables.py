@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.inventory.patterns import select_names
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
@@ -56,14 +54,9 @@ def preload_vars_plugins(project: Project, plays: Sequence[Play]) -> None:
 
     Raises AuthorError.
     """
-    from pyplay.engine.render import Renderer, flattened  # noqa: PLC0415  # only if there are plugins
+    from pyplay.engine.render import Renderer  # noqa: PLC0415  # only if there are plugins
 
     variables = project.new_variables(plays)
-    for play in plays:
-        try:
-            pattern = ",".join(map(str, flattened(Renderer(variables, play).value(play.hosts))))
-            hosts = select_names(project.inventory, pattern, limit=project.options.limit)
-        except AuthorError:
-            continue  # the plugins run later, once the play's hosts are known
-        for host in hosts:
+    for play in plays:  # for the other hosts, the plugins run once they are known
+        for host in Renderer(variables, play).known_hosts(project.inventory, project.options.limit):
             variables.scope(host, play)

@@ -16,7 +16,6 @@ from pyplay.shipping.search import ModuleSearch
 from pyplay.source.diagnostic_text import render_text
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
     from pathlib import Path
 
     from pyplay.playbook.model import Play, Task
@@ -36,10 +35,6 @@ class Elsewhere:
 
     def runs_here(self, play: Play) -> bool:
         return self._here
-
-    def search_path(self, play: Play, task: Task) -> Sequence[str]:
-        roles = (task.role.path,) if task.role else ()
-        return (*roles, *task.search_dirs, play.basedir)
 
 
 def told(root: Path, playbook: str, around: Elsewhere | None = None, **options: Any) -> list[str]:

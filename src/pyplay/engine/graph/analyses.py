@@ -18,11 +18,10 @@ from pyplay.graph.analysis import Analysis
 from pyplay.graph.names import TaskNames
 from pyplay.graph.profiles import Profiles, names_set_by, sets_any_name
 from pyplay.graph.references import named_dependencies
-from pyplay.graph.units import Unit, tasks_of
 from pyplay.graph.variables import PlayVariables
-from pyplay.inventory.patterns import select_names
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.tags import matches
+from pyplay.playbook.walk import tasks_of
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import OverlayScope, Scope
@@ -33,6 +32,7 @@ if TYPE_CHECKING:
 
     from pyplay.config.options import RunOptions
     from pyplay.engine.context import TemplarSource
+    from pyplay.graph.units import Unit
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Block, Play, Task
     from pyplay.templating.templar import Templar
@@ -66,11 +66,7 @@ class PlayAnalyses:
 
     def hosts(self, play: Play) -> list[str]:
         """Return the hosts of `play`, or an empty list if they are known only at run time."""
-        try:
-            pattern = flattened(Renderer(self.variables, play).value(play.hosts))
-            return list(select_names(self.inventory, ",".join(map(str, pattern)), limit=self.options.limit))
-        except AuthorError:
-            return []
+        return list(Renderer(self.variables, play).known_hosts(self.inventory, self.options.limit))
 
     def blocks(self, play: Play, included: Sequence[Block] | None = None) -> list[Block]:
         """Return the blocks of `play`, filtered by --tags and --skip-tags.

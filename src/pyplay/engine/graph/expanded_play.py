@@ -13,10 +13,11 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.graph.names import TaskNames
 from pyplay.graph.preview import UNKNOWN, texts_on_any_host
 from pyplay.graph.profiles import names_set_by
-from pyplay.graph.units import Unit, is_include, rewrite_tasks, tasks_of
+from pyplay.graph.units import Unit, is_include, rewrite_tasks
 from pyplay.playbook.arguments import RAW
 from pyplay.playbook.compile import compile_play
 from pyplay.playbook.model import Block, Play, Task, TaskKind
+from pyplay.playbook.walk import tasks_of
 
 if TYPE_CHECKING:
     from pyplay.engine.context import Loader

@@ -15,8 +15,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.engine.state import HostState, step
 from pyplay.graph.profiles import Profiles, fence_of, may_return_facts
-from pyplay.graph.units import Unit, members_of, tasks_of
+from pyplay.graph.units import Unit, members_of
 from pyplay.playbook.model import Block, Role, Task
+from pyplay.playbook.walk import tasks_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

@@ -10,9 +10,10 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.graph.profiles import Profiles, loads_variables, names_set_by
-from pyplay.graph.units import is_include, members_of, tasks_of
+from pyplay.graph.units import is_include, members_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.model import Block, Play, Task, TaskKind
+from pyplay.playbook.walk import tasks_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

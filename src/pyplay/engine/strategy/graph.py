@@ -17,10 +17,10 @@ from pyplay.engine.strategy.linear import Linear
 from pyplay.graph.analysis import Analysis
 from pyplay.graph.names import TaskNames
 from pyplay.graph.profiles import Profiles, fence_of
-from pyplay.graph.units import Unit, tasks_of
 from pyplay.graph.variables import PlayVariables
 from pyplay.playbook.compile import compile_play
 from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.playbook.walk import tasks_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import TaskResult
     from pyplay.engine.batch import Batch
     from pyplay.engine.state import HostState
+    from pyplay.graph.units import Unit
 
 
 class Graph(Linear):

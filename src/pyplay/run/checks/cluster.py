@@ -36,7 +36,6 @@ from pyplay.templating.syntax import has_template
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from pyplay.inventory.members import Host
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
     from pyplay.templating.templar import Templar
@@ -47,7 +46,7 @@ _INLINE_KEYS = frozenset({"ansible_private_key", "ansible_ssh_private_key"})
 class ClusterCheck:
     """Checks the tasks of `plays`. `hosts_of` returns the hosts of a play."""
 
-    def __init__(self, project: Project, plays: Sequence[Play], hosts_of: Callable[[Play], Iterable[Host]]) -> None:
+    def __init__(self, project: Project, plays: Sequence[Play], hosts_of: Callable[[Play], Iterable[str]]) -> None:
         self._project, self._variables, self._hosts_of = project, LazyVariables(project, plays), hosts_of
         self._configs = SshConfigs()
         self._checked: set[tuple[str, str]] = set()
@@ -58,14 +57,14 @@ class ClusterCheck:
         if program := controller_program(task, self._project.search):
             if is_planned(self._project.options):
                 return not_on_cluster(f"in a plan or an apply, {program}", task.origin)
-            if host := next((host.name for host in self._hosts_of(play) if self._is_far(host.name, play)), None):
+            if host := next((host for host in self._hosts_of(play) if self._is_far(host, play)), None):
                 return not_on_cluster(f"for {host}, which is in a zone, {program}", task.origin)
         if route in self._checked or not traits.contacts_host or traits.statement or has_template(route[1]):
             return None
         self._checked.add(route)
         for host in self._hosts_of(play):
             with suppress(AuthorError, SshConfigError, KeyError):  # the run reports these, if they matter
-                if problem := self._check_host(host.name, str(task.delegate_to or host.name), play, task):
+                if problem := self._check_host(host, str(task.delegate_to or host), play, task):
                     return problem
         return None
 

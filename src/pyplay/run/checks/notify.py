@@ -7,12 +7,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook.model import Block, TaskKind
+from pyplay.playbook.walk import tasks_of
 from pyplay.run.checks.options import is_unknown
 from pyplay.source.shapes import is_list
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.playbook.model import Task
 
@@ -28,10 +29,8 @@ class NotifyCheck:
 
     def __init__(self, blocks: Sequence[Block], handlers: Sequence[Block]) -> None:
         self._names: set[str] = set()
-        self._all_names_known = not any(
-            task.kind in _DYNAMIC_INCLUDES for task in (*_walk_tasks(blocks), *_walk_tasks(handlers))
-        )
-        for handler in _walk_tasks(handlers):
+        self._all_names_known = not any(task.kind in _DYNAMIC_INCLUDES for task in tasks_of((*blocks, *handlers)))
+        for handler in tasks_of(handlers):
             for name in (handler.name, *_flatten(handler.listen)):
                 self._all_names_known = self._all_names_known and not is_unknown(name)
                 self._names.update(_notification_names(str(name), handler) if name is not None else ())
@@ -57,14 +56,6 @@ class NotifyCheck:
                     severity=Severity.WARNING,
                     key="notify",
                 )
-
-
-def _walk_tasks(items: Iterable[Task | Block]) -> Iterator[Task]:
-    for item in items:
-        if isinstance(item, Block):
-            yield from _walk_tasks((*item.tasks, *item.rescue, *item.always))
-        else:
-            yield item
 
 
 def _flatten(values: Any) -> Iterator[Any]:

@@ -13,34 +13,39 @@ warning, because Ansible might run the playbook successfully. A task is uncertai
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.model import Severity
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.compile import compile_handlers, compile_play
-from pyplay.playbook.model import Block, TaskKind
+from pyplay.playbook.model import TaskKind
+from pyplay.playbook.places import search_path
 from pyplay.playbook.tags import matches, split_tags
+from pyplay.playbook.walk import Position, Visitor
 from pyplay.run.checks.files import decimal_mode_warnings, missing_source, reads_file
 from pyplay.run.checks.notify import NotifyCheck
 from pyplay.run.checks.options import is_unknown, option_diagnostics
 from pyplay.source.booleans import may_be_true
 from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
+from pyplay.templating.syntax import has_template
 
 with late_modules("pyplay.run.checks.roles"):
     from pyplay.run.checks import roles as role_check
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator
 
     from pyplay.actions.tables import OptionTables
     from pyplay.config.options import RunOptions
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.playbook.model import Play, Role, Task
+    from pyplay.templating.inspection import Inspector
 
 _ENDING_ACTIONS = ("end_play", "end_host", "end_batch", "end_role")
+_UNCERTAIN = Position(certain=False)
 
 
 class CheckContext(Protocol):
@@ -54,33 +59,23 @@ class CheckContext(Protocol):
         """Whether the play's tasks may run on the controller itself, where they could create files."""
         ...
 
-    def search_path(self, play: Play, task: Task) -> Sequence[str]:
-        """Return the directories in which files that the task names are searched."""
-        ...
-
     def has_variable(self, play: Play, task: Task, name: str) -> bool:
         """Whether the variable `name` may be defined for `task` on any host, before the play starts."""
         ...
 
 
-class TemplateChecker(Protocol):
-    """Finds errors in templates without rendering them; see `templating.inspection`."""
+class _PlayWalk(Visitor):
+    """Also visits the actions of lifecycle rules. Every task after one that may end the play or host is uncertain."""
 
-    def of_value(self, value: Any) -> Iterable[Diagnostic]:
-        """Return the errors in all templates inside an unrendered value."""
-        ...
+    def __init__(self) -> None:
+        self._may_have_ended = False
 
-    def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
-        """Return the errors in one condition."""
-        ...
-
-
-@dataclass(frozen=True, slots=True)
-class DirectTask:
-    """A task, and whether its position in the play makes it uncertain (see the module docstring)."""
-
-    task: Task
-    uncertain: bool
+    def visit(self, task: Task, position: Position) -> Iterator[tuple[Task, Position]]:
+        position = _UNCERTAIN if self._may_have_ended or position.rescued else position
+        yield task, position
+        if task.lifecycle is not None:
+            yield from self.walk(task.lifecycle.actions, _UNCERTAIN if may_skip_or_ignore_failure(task) else position)
+        self._may_have_ended |= _may_end_early(task)
 
 
 class EarlyCheck:
@@ -93,17 +88,17 @@ class EarlyCheck:
         context: CheckContext,
         *,
         missing_handlers_fail: bool = True,
-        templates: TemplateChecker | None = None,
+        inspector: Inspector | None = None,
         refusal: Callable[[Task], Diagnostic | None] = lambda _: None,
         unreachable: Callable[[Play, Task], Diagnostic | None] | None = None,
     ) -> None:
         """Prepare the checks.
 
         `refusal` returns an error if a task needs an unsupported action plugin, and None otherwise. `unreachable` does
-        the same for an unsupported connection.
+        the same for an unsupported connection. Templates are checked only if there is an `inspector`.
         """
         self._unreachable = unreachable
-        self._templates, self._refusal = templates, refusal
+        self._inspector, self._refusal = inspector, refusal
         self._tables, self._options, self._context = tables, options, context
         self._missing_handlers_fail = missing_handlers_fail
         self._diagnostics: dict[tuple[Any, ...], Diagnostic] = {}
@@ -111,6 +106,7 @@ class EarlyCheck:
         self._may_have_new_files = False  # an earlier task may have created files on the controller
         self._may_have_new_variables = False  # an earlier task may have set any variable
         self._connection_may_change = False
+        self._position = Position()  # of the task that is being checked
         self._registered: set[str] = set()
         self._inspected: set[int] = set()  # ids of the variable mappings checked so far; many tasks share them
 
@@ -121,20 +117,21 @@ class EarlyCheck:
         return list(self._diagnostics.values())
 
     def _check_play(self, play: Play) -> None:
-        uncertain = bool(self._options.start_at_task or self._options.step)
+        start = Position(certain=not (self._options.start_at_task or self._options.step))
         blocks, handlers = compile_play(play), compile_handlers(play)
         notify_check = NotifyCheck(blocks, handlers) if self._missing_handlers_fail else None
-        self._may_have_new_files |= any(_may_make_files(visited.task) for visited in _walk(handlers, uncertain))
-        for visited in (*_walk(blocks, uncertain), *_walk(handlers, uncertain=True)):
-            task = visited.task
-            if self._templates is not None and not task.implicit:
-                self._check_templates(visited, play, self._templates)
+        handler_tasks = list(_PlayWalk().walk(handlers, _UNCERTAIN))
+        self._may_have_new_files |= any(_may_make_files(task) for task, _ in handler_tasks)
+        for task, position in (*_PlayWalk().walk(blocks, start), *handler_tasks):
+            self._position = position
+            if self._inspector is not None and not task.implicit:
+                self._check_templates(task, play, self._inspector)
             if task.kind is not TaskKind.META and not is_unknown(task.action):
-                self._check_task(visited, play)
+                self._check_task(task, play)
                 if task.role is not None and _is_role_validation(task):
-                    self._check_role(visited, play, task.role)
+                    self._check_role(task, play, task.role)
                 if reads_file(task):
-                    self._check_file(visited, play)
+                    self._check_file(task, play)
             if notify_check is not None:
                 for warning in notify_check.warnings_for(task):
                     self._record(warning, task, uncertain=True)
@@ -144,12 +141,11 @@ class EarlyCheck:
             self._registered.update(registered_names(task))
         self._earlier_plays.append(play)
 
-    def _check_templates(self, visited: DirectTask, play: Play, templates: TemplateChecker) -> None:
+    def _check_templates(self, task: Task, play: Play, inspector: Inspector) -> None:
         """Check a task's templates without rendering them.
 
         An error in a variable's definition is only a warning, because the variable may never be read.
         """
-        task = visited.task
         variables = (task.vars, *task.block_vars, play.vars)
         if task.role is not None:
             variables += (task.role.vars, task.role.defaults)
@@ -157,13 +153,13 @@ class EarlyCheck:
             if not value or id(value) in self._inspected:
                 continue
             self._inspected.add(id(value))
-            for diagnostic in templates.of_value(value):
+            for diagnostic in _template_errors(inspector, value):
                 self._record(diagnostic, task, uncertain=True)
         rules = task.lifecycle
         may_have_no_items = isinstance(task.loop, str) or task.loop_with is not None
         for condition in task.when:  # evaluated in order until one is false
-            for diagnostic in templates.of_condition(condition):
-                uncertain = may_have_no_items or condition is not task.when[0] or self._may_be_unreached(visited, play)
+            for diagnostic in inspector.of_condition(condition) if isinstance(condition, str) else ():
+                uncertain = may_have_no_items or condition is not task.when[0] or self._may_be_unreached(task, play)
                 self._record(diagnostic, task, uncertain=uncertain)
         projections = task.register.values() if is_map(task.register) else ()
         for condition in (
@@ -173,50 +169,44 @@ class EarlyCheck:
             *projections,
             *(rules.conditions if rules else ()),
         ):
-            for diagnostic in templates.of_condition(condition):
-                self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(visited, play))
+            for diagnostic in inspector.of_condition(condition) if isinstance(condition, str) else ():
+                self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(task, play))
         values = task.args, task.loop, task.environment, task.delegate_to, task.become_user, rules and rules.values
         for value in filter(None, values):
-            for diagnostic in templates.of_value(value):
-                self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(visited, play))
+            for diagnostic in _template_errors(inspector, value):
+                self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(task, play))
 
-    def _check_task(self, visited: DirectTask, play: Play) -> None:
-        table = self._tables.of(visited.task)
-        diagnostics = option_diagnostics(visited.task, table) if table is not None else []
+    def _check_task(self, task: Task, play: Play) -> None:
+        table = self._tables.of(task)
+        diagnostics = option_diagnostics(task, table) if table is not None else []
         for diagnostic in diagnostics:
-            self._record(diagnostic, visited.task, uncertain=self._is_uncertain(visited, play))
-        if table is None and (refusal := self._refusal(visited.task)) and not self._is_uncertain(visited, play):
-            self._record(refusal, visited.task, uncertain=False)
-        if (
-            self._unreachable
-            and not self._is_uncertain(visited, play)
-            and (diagnostic := self._unreachable(play, visited.task))
-        ):
-            self._record(diagnostic, visited.task, uncertain=self._connection_may_change)
-        for diagnostic in decimal_mode_warnings(visited.task):
-            self._record(diagnostic, visited.task, uncertain=True)
+            self._record(diagnostic, task, uncertain=self._is_uncertain(task, play))
+        if table is None and (refusal := self._refusal(task)) and not self._is_uncertain(task, play):
+            self._record(refusal, task, uncertain=False)
+        if self._unreachable and not self._is_uncertain(task, play) and (diagnostic := self._unreachable(play, task)):
+            self._record(diagnostic, task, uncertain=self._connection_may_change)
+        for diagnostic in decimal_mode_warnings(task):
+            self._record(diagnostic, task, uncertain=True)
 
-    def _check_role(self, visited: DirectTask, play: Play, role: Role) -> None:
+    def _check_role(self, task: Task, play: Play, role: Role) -> None:
         """Check the values passed to a role that has an argument specification."""
         prompted_names = {str(prompt.get("name")) for prompt in play.vars_prompt}
 
         def is_missing(name: str) -> bool:
             if self._may_have_new_variables or play.vars_files or name in prompted_names or name in self._registered:
                 return False
-            return not name.startswith("ansible_") and not self._context.has_variable(play, visited.task, name)
+            return not name.startswith("ansible_") and not self._context.has_variable(play, task, name)
 
-        for diagnostic, may_change in role_check.role_diagnostics(
-            visited.task, role, self._options.extra_vars, is_missing
-        ):
+        for diagnostic, may_change in role_check.role_diagnostics(task, role, self._options.extra_vars, is_missing):
             may_be_overridden = may_change and (self._may_have_new_variables or str(diagnostic.key) in self._registered)
-            self._record(diagnostic, visited.task, uncertain=may_be_overridden or self._is_uncertain(visited, play))
+            self._record(diagnostic, task, uncertain=may_be_overridden or self._is_uncertain(task, play))
 
-    def _check_file(self, visited: DirectTask, play: Play) -> None:
-        diagnostic = missing_source(visited.task, self._context.search_path(play, visited.task), play.basedir)
+    def _check_file(self, task: Task, play: Play) -> None:
+        diagnostic = missing_source(task, search_path(play, task), play.basedir)
         if diagnostic is None:
             return
         may_be_created = self._may_have_new_files or any(map(self._context.runs_here, (*self._earlier_plays, play)))
-        self._record(diagnostic, visited.task, uncertain=may_be_created or self._is_uncertain(visited, play))
+        self._record(diagnostic, task, uncertain=may_be_created or self._is_uncertain(task, play))
 
     def _record(self, diagnostic: Diagnostic, task: Task, *, uncertain: bool) -> None:
         """Record a diagnostic for `task`. If `uncertain` is true, an error is recorded as a warning.
@@ -234,12 +224,12 @@ class EarlyCheck:
         if key not in self._diagnostics or diagnostic.severity is Severity.ERROR:
             self._diagnostics[key] = diagnostic
 
-    def _is_uncertain(self, visited: DirectTask, play: Play) -> bool:
-        return may_skip_or_ignore_failure(visited.task) or self._may_be_unreached(visited, play)
+    def _is_uncertain(self, task: Task, play: Play) -> bool:
+        return may_skip_or_ignore_failure(task) or self._may_be_unreached(task, play)
 
-    def _may_be_unreached(self, visited: DirectTask, play: Play) -> bool:
+    def _may_be_unreached(self, task: Task, play: Play) -> bool:
         """Whether the task is uncertain because of its position, its tags or the play's hosts."""
-        return visited.uncertain or not self._is_selected(visited.task) or not self._context.has_hosts(play)
+        return not self._position.certain or not self._is_selected(task) or not self._context.has_hosts(play)
 
     def _is_selected(self, task: Task) -> bool:
         if any(is_unknown(tag) or not isinstance(tag, str) for tag in task.tags):
@@ -263,23 +253,6 @@ def may_skip_or_ignore_failure(task: Task) -> bool:
     if any(condition is not True and str(condition).strip().lower() != "true" for condition in task.when):
         return True
     return task.loop is not None and not (is_list(task.loop) and task.loop and task.loop_with in (None, "items"))
-
-
-def _walk(blocks: Iterable[Task | Block], uncertain: bool) -> Iterator[DirectTask]:  # noqa: FBT001  # clear at each call
-    """Yield the tasks in written order. Every task after one that may end the play or the host is uncertain."""
-    rest_uncertain = uncertain
-    for item in blocks:
-        if not isinstance(item, Block):
-            yield DirectTask(item, rest_uncertain)
-            if item.lifecycle is not None:
-                yield from _walk(item.lifecycle.actions, rest_uncertain or may_skip_or_ignore_failure(item))
-            rest_uncertain = rest_uncertain or _may_end_early(item)
-            continue
-        for visited in _walk(item.tasks, rest_uncertain or bool(item.rescue)):
-            yield visited
-            rest_uncertain = rest_uncertain or _may_end_early(visited.task)
-        yield from _walk(item.rescue, uncertain=True)
-        yield from _walk(item.always, rest_uncertain)
 
 
 def _is_role_validation(task: Task) -> bool:
@@ -309,3 +282,14 @@ def registered_names(task: Task) -> tuple[str, ...]:
     """Return the names of the variables that `task` registers."""
     register: Any = task.register
     return tuple(map(str, register)) if is_map(register) else (str(register),)
+
+
+def _template_errors(inspector: Inspector, value: object) -> Iterable[Diagnostic]:
+    """Return the errors in all templates within an unrendered `value`."""
+    if isinstance(value, str):
+        return inspector.of_template(value) if has_template(value) else ()
+    if not isinstance(value, (dict, list, tuple)):
+        return ()
+    container = cast("Iterable[object]", value)
+    members = container.values() if is_map(container) else container
+    return [problem for member in members for problem in _template_errors(inspector, member)]

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.kinds import REFUSED_KINDS, REFUSED_METHODS
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.render import flattened
+from pyplay.engine.render import comma_joined
 from pyplay.inventory.members import Host
 from pyplay.inventory.patterns import select_names
 from pyplay.source.paths import is_file
@@ -53,7 +53,7 @@ def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
 
 def _target_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
     hosts: set[str] = set()
-    for pattern in {",".join(map(str, flattened(play.hosts))) for play in plays}:
+    for pattern in {comma_joined(play.hosts) for play in plays}:
         safe_pattern = "all" if has_template(pattern) else pattern
         with suppress(AuthorError):  # reported when the play starts
             hosts.update(select_names(project.inventory, safe_pattern, limit=project.options.limit))

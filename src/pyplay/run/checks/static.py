@@ -3,29 +3,24 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.tables import OptionTables
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.render import Renderer, flattened
-from pyplay.inventory.patterns import select
-from pyplay.playbook.places import search_path
+from pyplay.engine.render import Renderer
 from pyplay.playbook.unused_plugins import unused_plugins
 from pyplay.run.checks.plays import EarlyCheck
 from pyplay.run.checks.route_hints import suspected_hosts
 from pyplay.run.variables import LazyVariables
-from pyplay.source.shapes import is_map
 from pyplay.templating.scope import MISSING
-from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.engine.context import TemplarSource
-    from pyplay.inventory.members import Host
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
@@ -108,16 +103,18 @@ def _find_problems(
 
     If `routes` is true, also check for unsupported connections and become methods. That requires reading the inventory.
     """
-    templates = None
+    inspector = None
     if not run:
-        templates = _TemplateChecker(project)
+        from pyplay.templating.inspection import Inspector  # noqa: PLC0415  # only needed for --syntax-check
+
+        inspector = Inspector(project.environment)
     play_info = _PlayInfo(project, variables, run=run)
     checker = EarlyCheck(
         OptionTables(project.search),
         project.options,
         play_info,
         missing_handlers_fail=project.settings.error_on_missing_handler,
-        templates=templates,
+        inspector=inspector,
         refusal=lambda task: _plugin_refusal(project, task) if run else None,
         unreachable=play_info.route_check(plays) if routes else None,
     )
@@ -146,35 +143,12 @@ def _plugin_refusal(project: Project, task: Task) -> Diagnostic | None:
     return diagnose_unsupported("action", plugin.name, task.origin)
 
 
-class _TemplateChecker:
-    """Checks the syntax of templates and conditions."""
-
-    def __init__(self, project: Project) -> None:
-        from pyplay.templating.inspection import Inspector  # noqa: PLC0415  # only needed for --syntax-check
-
-        self._inspector = Inspector(project.environment)
-
-    def of_value(self, value: Any) -> Iterable[Diagnostic]:
-        """Return the errors in all templates within an unrendered `value`."""
-        if isinstance(value, str):
-            return self._inspector.of_template(value) if has_template(value) else ()
-        if not isinstance(value, (dict, list, tuple)):
-            return ()
-        container = cast("Iterable[Any]", value)
-        members = container.values() if is_map(container) else container
-        return [problem for member in members for problem in self.of_value(member)]
-
-    def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
-        """Return the errors in one condition."""
-        return self._inspector.of_condition(condition) if isinstance(condition, str) else ()
-
-
 class _PlayInfo:
     """Answers the checker's questions about plays, for which it needs the inventory or the variables."""
 
     def __init__(self, project: Project, variables: TemplarSource, *, run: bool) -> None:
         self._project, self._variables, self._run = project, variables, run
-        self._hosts: dict[int, list[Host]] = {}
+        self._hosts: dict[int, Sequence[str]] = {}
 
     def has_hosts(self, play: Play) -> bool:
         """Whether the play has hosts; always true for --syntax-check."""
@@ -185,16 +159,12 @@ class _PlayInfo:
         hosts = self._hosts_of(play)
         return not hosts or any(self._is_controller(host, play) for host in hosts)
 
-    def search_path(self, play: Play, task: Task) -> Sequence[str]:
-        """Return the directories that are searched for the files of `task`."""
-        return search_path(play, task)
-
     def has_variable(self, play: Play, task: Task, name: str) -> bool:
         """Whether the variable `name` may be defined for `task` on any host of the play, before the play starts."""
         hosts = self._hosts_of(play)
         if not hosts or len(hosts) > _MAX_CHECKED_HOSTS:
             return True  # Assume that it is defined. If it is not, the run reports that when it reaches the role.
-        return any(self._variables.templar(host.name, play, task).scope.get(name) is not MISSING for host in hosts)
+        return any(self._variables.templar(host, play, task).scope.get(name) is not MISSING for host in hosts)
 
     def route_check(self, plays: Sequence[Play]) -> Callable[[Play, Task], Diagnostic | None] | None:
         """Return a function that checks a task for an unsupported connection or become method.
@@ -216,26 +186,21 @@ class _PlayInfo:
         from pyplay.run.checks.connections import RouteCheck  # noqa: PLC0415  # few runs need this check
 
         def hosts_of(play: Play) -> list[str]:
-            return [host.name for host in self._hosts_of(play) if host.name in suspects]
+            return [host for host in self._hosts_of(play) if host in suspects]
 
         return RouteCheck(self._project, self._variables, hosts_of).check
 
-    def _hosts_of(self, play: Play) -> list[Host]:
+    def _hosts_of(self, play: Play) -> Sequence[str]:
         if play.id not in self._hosts:
-            project = self._project
-            try:
-                pattern = flattened(Renderer(self._variables, play).value(play.hosts))
-                hosts = select(project.inventory, ",".join(map(str, pattern)), limit=project.options.limit)
-            except AuthorError:
-                hosts = []  # reported or resolved when the play starts
-            self._hosts[play.id] = hosts
+            renderer = Renderer(self._variables, play)
+            self._hosts[play.id] = renderer.known_hosts(self._project.inventory, self._project.options.limit)
         return self._hosts[play.id]
 
-    def _is_controller(self, host: Host, play: Play) -> bool:
+    def _is_controller(self, host: str, play: Play) -> bool:
         try:
-            templar = self._variables.templar(host.name, play)
+            templar = self._variables.templar(host, play)
             connection: Any = variable(templar, "ansible_connection") or play.keywords.get("connection")
-            address = str(variable(templar, "ansible_host") or host.name)
+            address = str(variable(templar, "ansible_host") or host)
         except AuthorError:
             return True
         connection = connection or self._project.options.connection or "ssh"
