@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.selection import walk
 from pyplay.graph.profiles import names_set_by, sets_any_name
 from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
 from pyplay.planning.remove.wishes import Wishes
@@ -19,6 +18,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.compile import compile_handlers, role_handlers
 from pyplay.playbook.model import Task, TaskKind
+from pyplay.playbook.walk import tasks_of
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
@@ -69,7 +69,7 @@ class Loaded:
         loader = project.loader
         self.tasks = [task for task in loader.tasks.values() if not task.implicit]
         sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
-        self.handlers = dict.fromkeys(task for blocks in sections for task in walk(blocks))
+        self.handlers = dict.fromkeys(task for blocks in sections for task in tasks_of(blocks))
         self.addresses = {stable_address(task.address) for task in self.tasks}
         self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
         # That is how a git submodule looks before it is checked out.
@@ -269,8 +269,8 @@ class OpenTasks:
             return None
         try:
             if include.kind is TaskKind.INCLUDE_ROLE:
-                return list(walk(self._loader.load_role(name, include, **options)[1]))
-            return list(walk(self._loader.load_tasks(name, include)))
+                return tasks_of(self._loader.load_role(name, include, **options)[1])
+            return tasks_of(self._loader.load_tasks(name, include))
         except AuthorError:
             return None
 

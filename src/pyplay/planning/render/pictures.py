@@ -15,11 +15,12 @@ from pyplay.graph.audit import audit
 from pyplay.graph.build import Draft, Orphan, build
 from pyplay.graph.document import Picture
 from pyplay.graph.model import Dependency, Reason
-from pyplay.graph.units import Unit, rewrite_tasks, tasks_of
+from pyplay.graph.units import Unit, rewrite_tasks
 from pyplay.planning.model.steps import HostPlan, Plan
 from pyplay.planning.render.planned_graph import items_of, orphans_of, steps_by_task
 from pyplay.playbook.arguments import RAW
 from pyplay.playbook.model import Play, Task, TaskKind
+from pyplay.playbook.walk import tasks_of
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
