@@ -8,6 +8,7 @@ import stat
 
 from pyplay.remote.module_utils import accounts, files, walks
 
+TRAITS = {"collection": "ansible.posix", "makes": ("path",), "touches": {"writes": ("path",)}}
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["name"], "doc": "The file or directory."},

@@ -8,6 +8,17 @@ import time
 from pyplay.remote.module_utils import files, phrases, process
 from pyplay.remote.module_utils.packaging import apt
 
+TRAITS = {
+    "touches": {
+        "independent": True,
+        "writes": ("installroot", "download_dir"),
+        "reads": ("name", "pkg", "deb"),
+        "database": "packages",
+    },
+    "named_by": ("package", "name", "pkg", "package", "deb"),
+    "observed": "name package pkg state update_cache update-cache cache_valid_time install_recommends lock_timeout "
+    "dpkg_options force_apt_get policy_rc_d",
+}
 OPTIONS = {
     "options": {
         "name": {

@@ -7,6 +7,7 @@ from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.module import missing_path
 from pyplay.remote.module_utils.packaging import openpgp
 
+TRAITS = {"touches": {"database": "packages"}}
 OPTIONS = {
     "options": {
         "id": {"type": "str", "doc": "The key's id (8 or 16 digits) or fingerprint."},

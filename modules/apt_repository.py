@@ -9,6 +9,7 @@ from pyplay.remote.module_utils.facts import distribution
 from pyplay.remote.module_utils.facts.root import Root
 from pyplay.remote.module_utils.packaging import apt
 
+TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "repo")}
 OPTIONS = {
     "options": {
         "repo": {

@@ -6,6 +6,7 @@ import re
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.module import missing_path
 
+TRAITS = {"collection": "ansible.posix"}
 OPTIONS = {
     "options": {
         "command": {"type": "str", "doc": "The command to schedule."},

@@ -6,6 +6,12 @@ import re
 
 from pyplay.remote.module_utils import directories, files
 
+TRAITS = {
+    "collection": "ansible.posix",
+    "makes": ("path",),
+    "touches": {"database": "accounts"},
+    "named_by": ("authorized_key", "user"),
+}
 OPTIONS = {
     "options": {
         "user": {"type": "str", "required": True, "doc": "The user whose keys to manage."},

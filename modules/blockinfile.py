@@ -4,6 +4,14 @@ import re
 
 from pyplay.remote.module_utils import files, phrases, textfile
 
+TRAITS = {
+    "makes": ("path", "dest", "destfile", "name"),
+    "touches": {"independent": True, "writes": ("path", "dest", "destfile", "name")},
+    "exact_check": True,
+    "edits_file": True,
+    "observed": "owner group mode unsafe_writes path dest destfile name state create backup validate encoding "
+    "insertafter insertbefore block content marker marker_begin marker_end",
+}
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["dest", "destfile", "name"], "doc": "The file to edit."},

@@ -4,6 +4,12 @@ import os
 
 from pyplay.remote.module_utils import commands
 
+TRAITS = {
+    "text": "command",
+    "shown": "output",
+    "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines", "cmd", "start", "end", "delta"),
+    "touches": {"writes": ("creates", "removes"), "reads": ("chdir",)},
+}
 OPTIONS = {
     "options": {
         "_raw_params": {

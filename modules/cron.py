@@ -5,6 +5,7 @@ import re
 
 from pyplay.remote.module_utils import files, phrases
 
+TRAITS = {"makes": (), "touches": {"database": "crontabs"}}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "Name of the entry (kept in a comment) or of the variable."},

@@ -6,6 +6,7 @@ import re
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.packaging import openpgp
 
+TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "name")}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "Name of the source; the files are named after it."},

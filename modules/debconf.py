@@ -2,6 +2,7 @@
 
 import re
 
+TRAITS = {"makes": (), "touches": {"database": "packages"}}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "aliases": ["pkg"], "doc": "The package."},

@@ -2,6 +2,15 @@
 
 from pyplay.remote.module_utils.packaging import dnf
 
+TRAITS = {
+    "touches": {
+        "independent": True,
+        "writes": ("installroot", "download_dir"),
+        "reads": ("name", "pkg", "deb"),
+        "database": "packages",
+    },
+    "named_by": ("package", "name", "pkg", "package", "deb"),
+}
 OPTIONS = {
     "options": {
         "name": {

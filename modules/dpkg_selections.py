@@ -2,6 +2,7 @@
 
 from pyplay.remote.module_utils import phrases
 
+TRAITS = {"makes": (), "touches": {"database": "packages"}, "observed": "name selection"}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "The package."},

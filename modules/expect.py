@@ -8,6 +8,11 @@ import shlex
 from pyplay.remote.module_utils import commands, phrases
 from pyplay.remote.module_utils.module import missing_path
 
+TRAITS = {
+    "text": "command",
+    "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines", "cmd", "start", "end", "delta"),
+    "touches": {"writes": ("creates", "removes"), "reads": ("chdir",)},
+}
 OPTIONS = {
     "options": {
         "command": {"type": "str", "required": True, "doc": "The command line, run without a shell."},

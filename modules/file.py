@@ -8,6 +8,13 @@ import time
 from pyplay.remote.module_utils import files, phrases
 from pyplay.remote.module_utils.module import ModuleFailed
 
+TRAITS = {
+    "makes": ("path", "dest", "destfile", "name"),
+    "touches": {"independent": True, "writes": ("path", "dest", "destfile", "name"), "reads": ("src",)},
+    "exact_check": True,
+    "edits_file": True,
+    "observed": "owner group mode unsafe_writes path dest name state src force follow",
+}
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["dest", "name"], "doc": "The file to manage."},

@@ -13,6 +13,12 @@ import time
 from pyplay.remote.module_utils import files, modes, walks
 from pyplay.remote.module_utils.status import status_facts
 
+TRAITS = {
+    "makes": (),
+    "reads": True,
+    "result_keys": ("files", "matched", "examined"),
+    "touches": {"independent": True, "reads": ("path", "dest", "destfile", "name", "paths", "src")},
+}
 OPTIONS = {
     "options": {
         "paths": {

@@ -8,6 +8,20 @@ import urllib.parse
 
 from pyplay.remote.module_utils import files, foresight, phrases, urls
 
+TRAITS = {
+    "makes": ("dest",),
+    "touches": {
+        "independent": True,
+        "writes": ("dest",),
+        "reads": ("url", "tmp_dest", "client_cert", "client_key"),
+        "downloads": True,
+    },
+    "moving_source": True,
+    "downloads_file": True,
+    "observed": "owner group mode unsafe_writes url dest checksum force backup timeout headers url_username username "
+    "url_password password force_basic_auth validate_certs client_cert client_key ciphers decompress "
+    "http_agent use_proxy use_netrc use_gssapi unredirected_headers tmp_dest",
+}
 OPTIONS = {
     "options": {
         "url": {"type": "str", "required": True, "doc": "The URL: http, https, ftp or file."},

@@ -2,6 +2,14 @@
 
 from pyplay.remote.module_utils import phrases
 
+TRAITS = {
+    "facts": {"prefixes": ("getent_",)},
+    "sets_variables": True,
+    "makes": (),
+    "reads": True,
+    "loads_variables": True,
+    "inspects": ("user", "group", "/etc/"),
+}
 OPTIONS = {
     "options": {
         "database": {"type": "str", "required": True, "doc": "The getent database."},

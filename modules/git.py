@@ -12,6 +12,17 @@ import shutil
 
 from pyplay.remote.module_utils import files, foresight, git_revisions, phrases, pinning, scratch
 
+TRAITS = {
+    "touches": {
+        "independent": True,
+        "writes": ("dest", "archive", "separate_git_dir"),
+        "reads": ("repo", "name", "repository", "key_file", "reference", "executable"),
+        "parents": True,
+        "programs": True,
+        "downloads": True,
+    },
+    "moving_source": True,
+}
 OPTIONS = {
     "options": {
         "repo": {"type": "str", "required": True, "aliases": ["name"], "doc": "Address of the repository."},

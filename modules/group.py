@@ -2,6 +2,11 @@
 
 from pyplay.remote.module_utils import account_programs, accounts
 
+TRAITS = {
+    "touches": {"resource": "group", "database": "accounts"},
+    "named_by": ("group", "name"),
+    "observed": "name gid state system non_unique force gid_min gid_max",
+}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "The group."},

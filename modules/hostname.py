@@ -7,6 +7,11 @@ from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.facts import distribution
 from pyplay.remote.module_utils.facts.root import Root, assignments
 
+TRAITS = {
+    "facts": {"names": ("ansible_domain", "ansible_fqdn", "ansible_hostname", "ansible_nodename")},
+    "makes": (),
+    "fence": True,
+}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "The new host name."},

@@ -1,5 +1,6 @@
 """Manage single rules, chains and policies of iptables and ip6tables."""
 
+TRAITS = {"touches": {"database": "firewall"}, "named_by": ("firewall", "chain")}
 OPTIONS = {
     "options": {
         "table": {

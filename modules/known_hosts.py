@@ -8,6 +8,7 @@ import re
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {"makes": ("path",), "touches": {"writes": ("path",)}}
 OPTIONS = {
     "options": {
         "name": {

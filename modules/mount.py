@@ -5,6 +5,11 @@ import re
 
 from pyplay.remote.module_utils import files, foresight, phrases
 
+TRAITS = {
+    "collection": "ansible.posix",
+    "touches": {"writes": ("path", "name"), "reads": ("src",), "parents": True, "database": "mounts"},
+    "named_by": ("mount", "path", "name"),
+}
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["name"], "doc": "The mount point."},

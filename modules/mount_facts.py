@@ -6,6 +6,12 @@ import re
 
 from pyplay.remote.module_utils.usage import usage, usage_in_time
 
+TRAITS = {
+    "facts": {"names": ("aggregate_mounts", "mount_points")},
+    "sets_variables": True,
+    "sure_facts": ("mount_points",),
+    "inspects": ("mount", "/etc/fstab"),
+}
 OPTIONS = {
     "options": {
         "devices": {

@@ -2,6 +2,14 @@
 
 from pyplay.remote.module_utils.packaging import packages
 
+TRAITS = {
+    "facts": {"names": ("packages",)},
+    "sets_variables": True,
+    "makes": (),
+    "reads": True,
+    "sure_facts": ("packages",),
+    "inspects": ("package",),
+}
 OPTIONS = {
     "options": {
         "manager": {

@@ -1,5 +1,6 @@
 """Check that the host is reachable and runs Python."""
 
+TRAITS = {"bare": True, "makes": ()}
 OPTIONS = {
     "options": {
         "data": {

@@ -7,6 +7,10 @@ import sys
 
 from pyplay.remote.module_utils import foresight
 
+TRAITS = {
+    "touches": {"writes": ("virtualenv",), "reads": ("requirements", "chdir"), "parents": True, "database": "packages"},
+    "named_by": ("pip", "name", "requirements"),
+}
 OPTIONS = {
     "options": {
         "name": {

@@ -4,6 +4,12 @@ import re
 
 from pyplay.remote.module_utils import files, phrases, textfile
 
+TRAITS = {
+    "makes": ("path", "dest", "destfile", "name"),
+    "touches": {"independent": True, "writes": ("path", "dest", "destfile", "name")},
+    "exact_check": True,
+    "edits_file": True,
+}
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["dest", "destfile", "name"], "doc": "The file to edit."},

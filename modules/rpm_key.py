@@ -6,6 +6,7 @@ import re
 from pyplay.remote.module_utils import files, scratch
 from pyplay.remote.module_utils.packaging import openpgp
 
+TRAITS = {"touches": {"database": "packages"}}
 OPTIONS = {
     "options": {
         "key": {"type": "str", "required": True, "no_log": False, "doc": "A URL, a file on the host, or a key id."},

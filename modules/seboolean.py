@@ -4,6 +4,7 @@ import re
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {"collection": "ansible.posix", "makes": ()}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "The boolean."},

@@ -5,6 +5,7 @@ import re
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {"collection": "ansible.posix", "makes": ()}
 OPTIONS = {
     "options": {
         "state": {

@@ -4,6 +4,13 @@ import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 
+TRAITS = {
+    "facts": {"names": ("services",)},
+    "sets_variables": True,
+    "makes": (),
+    "sure_facts": ("services",),
+    "inspects": ("service", "/etc/systemd/", "/usr/lib/systemd/", "/lib/systemd/", "/etc/init.d/"),
+}
 OPTIONS = {
     "options": {},
     "check_mode": "full",

@@ -2,6 +2,13 @@
 
 from pyplay.remote.module_utils.facts import collect
 
+TRAITS = {
+    "bare": True,
+    "facts": {"names": ("gather_subset", "module_setup"), "prefixes": ("ansible_", "facter_", "ohai_")},
+    "makes": (),
+    "shown": "facts",
+    "loads_variables": True,
+}
 OPTIONS = {
     "options": {
         "gather_subset": {

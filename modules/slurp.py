@@ -4,6 +4,12 @@ import base64
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {
+    "makes": (),
+    "reads": True,
+    "result_keys": ("content", "source", "encoding"),
+    "touches": {"independent": True, "reads": ("path", "dest", "destfile", "name", "paths", "src")},
+}
 OPTIONS = {
     "options": {
         "src": {"type": "path", "required": True, "aliases": ["path"], "doc": "The file to read."},

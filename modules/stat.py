@@ -5,6 +5,12 @@ import os
 from pyplay.remote.module_utils import files, flags
 from pyplay.remote.module_utils.status import status_facts
 
+TRAITS = {
+    "makes": (),
+    "reads": True,
+    "result_keys": ("stat",),
+    "touches": {"independent": True, "reads": ("path", "dest", "destfile", "name", "paths", "src")},
+}
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["dest", "name"], "doc": "The file to examine."},

@@ -5,6 +5,17 @@ import re
 
 from pyplay.remote.module_utils import pinning
 
+TRAITS = {
+    "touches": {
+        "independent": True,
+        "writes": ("dest", "archive", "separate_git_dir"),
+        "reads": ("repo", "name", "repository", "key_file", "reference", "executable"),
+        "parents": True,
+        "programs": True,
+        "downloads": True,
+    },
+    "moving_source": True,
+}
 OPTIONS = {
     "options": {
         "repo": {

@@ -6,6 +6,12 @@ import sys
 
 from pyplay.remote.module_utils import files, phrases
 
+TRAITS = {
+    "collection": "ansible.posix",
+    "makes": (),
+    "touches": {"database": "sysctl"},
+    "named_by": ("sysctl", "name", "key"),
+}
 OPTIONS = {
     "options": {
         "name": {

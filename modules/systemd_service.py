@@ -2,6 +2,20 @@
 
 from pyplay.remote.module_utils import systemd
 
+TRAITS = {
+    "makes": (),
+    "touches": {"resource": "service"},
+    "named_by": ("service", "name", "service", "unit"),
+    "observed": "name service unit state enabled masked force daemon_reload daemon-reload daemon_reexec daemon-reexec "
+    "no_block",
+}
+TRAITS = {
+    "makes": (),
+    "touches": {"resource": "service"},
+    "named_by": ("service", "name", "service", "unit"),
+    "observed": "name service unit state enabled masked force daemon_reload daemon-reload daemon_reexec daemon-reexec "
+    "no_block",
+}
 OPTIONS = {
     "options": {
         "name": {

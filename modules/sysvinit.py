@@ -4,6 +4,7 @@ import time
 
 from pyplay.remote.module_utils import initscripts
 
+TRAITS = {"makes": (), "touches": {"resource": "service"}, "named_by": ("service", "name", "service", "unit")}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "aliases": ["service"], "doc": "The service."},

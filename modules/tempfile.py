@@ -5,6 +5,7 @@ import tempfile
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {"result_keys": ("path",)}
 OPTIONS = {
     "options": {
         "state": {"type": "str", "default": "file", "choices": ["file", "directory"], "doc": "The type to create."},

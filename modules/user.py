@@ -7,6 +7,10 @@ import tempfile
 
 from pyplay.remote.module_utils import account_programs, accounts, directories, files, foresight, phrases, pinning
 
+TRAITS = {
+    "touches": {"writes": ("home",), "resource": "user", "database": "accounts"},
+    "named_by": ("user", "name", "user"),
+}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "aliases": ["user"], "doc": "The user."},

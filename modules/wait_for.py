@@ -9,6 +9,7 @@ import time
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {"makes": (), "waits": True}
 OPTIONS = {
     "options": {
         "host": {"type": "str", "default": "127.0.0.1", "doc": "The name or address to connect to."},

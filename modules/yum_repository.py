@@ -6,6 +6,7 @@ import os
 
 from pyplay.remote.module_utils import files
 
+TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "name")}
 OPTIONS = {
     "options": {
         "name": {

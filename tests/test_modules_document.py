@@ -21,7 +21,7 @@ HEAD = "\n| module | what it does | check mode | diff | identity | undo | platfo
 
 def _file(name: str) -> Path:
     shipped = ROOT / "modules" / f"{name}.py"
-    return shipped if shipped.exists() else ROOT / "src/pyplay/actions" / f"{ACTIONS[name]}.py"
+    return shipped if shipped.exists() else ROOT / "src/pyplay/actions" / f"{ACTIONS[name].file}.py"
 
 
 def _table(name: str) -> dict[str, Any]:

@@ -32,7 +32,7 @@ TABLES: dict[str, Mapping[str, Any]] = {"mixed": MIXED, "bound": {**MIXED, "requ
 TABLES |= {
     name: module.OPTIONS
     for name in ACTIONS
-    if hasattr(module := import_module(f"pyplay.actions.{ACTIONS[name].replace('/', '.')}"), "_OPTIONS")
+    if hasattr(module := import_module(f"pyplay.actions.{ACTIONS[name].file.replace('/', '.')}"), "_OPTIONS")
 }
 
 

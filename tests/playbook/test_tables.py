@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import dataclasses
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -24,12 +26,26 @@ def test_every_module_action_and_statement_has_a_row() -> None:
         if "\nasync def run(" in path.read_text()
     }
     assert SHORT_NAMES.keys() >= MODULES
-    assert {row.file for row in action_table.TABLE} - {""} == files - {"normal"}
-    assert {row.name for row in action_table.TABLE if row.statement} == STATEMENTS.keys()
+    assert {row.file for row in action_table.all_traits()} - {""} == files - {"normal"}
+    assert {row.name for row in action_table.all_traits() if row.statement} == STATEMENTS.keys()
+
+
+def test_a_row_is_declared_once() -> None:
+    """The `TRAITS` of a module would be ignored if its action has them, too."""
+    with_action = [name for name in MODULES if traits_of(name).file]
+    assert not [name for name in with_action if "\nTRAITS = " in (ROOT / "modules" / f"{name}.py").read_text()]
+
+
+def test_only_the_rows_that_are_asked_for_are_read() -> None:
+    script = (
+        "from pyplay.playbook import action_table, builtin, loader; builtin.is_builtin(builtin.resolve_action('apt'));"
+        "print(action_table._read_row.cache_info().currsize)"
+    )
+    assert subprocess.check_output([sys.executable, "-c", script], text=True) == "1\n"
 
 
 def test_only_our_own_modules_that_set_no_variables_are_sent_ahead() -> None:
-    ahead = [row for row in action_table.TABLE if row.ahead]
+    ahead = [row for row in action_table.all_traits() if row.ahead]
     assert {row.ahead for row in ahead} <= MODULES
     assert not [row.name for row in ahead if "ansible_facts" in (ROOT / "modules" / f"{row.ahead}.py").read_text()]
 
@@ -39,7 +55,10 @@ def test_every_spelling_leads_to_the_same_row(name: str) -> None:
     assert traits_of(name).full_name == "ansible.builtin.copy"
 
 
-@pytest.mark.parametrize("name", ["mine", "acme.tools.copy", "acme.tools.debug", "{{ module }}"])
+@pytest.mark.parametrize(
+    "name",
+    ["mine", "base", "shutdown", "k8s", "ansible.posix.copy", "acme.tools.copy", "acme.tools.debug", "{{ module }}"],
+)
 def test_a_module_without_a_row_may_do_anything(name: str) -> None:
     row = traits_of(name)
     assert (row.contacts_host, row.sets_variables, row.makes, row.ahead, row.computes) == (True, True, None, "", False)

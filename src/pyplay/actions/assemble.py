@@ -18,6 +18,12 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "makes": ("dest",),
+    "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
+    "whole_file": True,
+}
+
 _CONTROLLER_OPTIONS = ("remote_src", "regexp", "delimiter", "ignore_hidden", "decrypt", "src")
 
 

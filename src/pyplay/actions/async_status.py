@@ -14,6 +14,8 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"harmless": True, "makes": (), "waits": True}
+
 
 async def run(call: ActionCall) -> Result:
     """Return the job's status, as the module on the host reports it."""

@@ -21,6 +21,16 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "local_file": ("src",),
+    "ahead": "copy",
+    "makes": ("dest",),
+    "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
+    "whole_file": True,
+    "exact_check": True,
+    "observed": "owner group mode unsafe_writes src content dest backup force validate directory_mode follow "
+    "local_follow checksum decrypt",
+}
 OPTIONS = {
     "extends": "copy",
     "options": {

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"writes_here": True, "makes": (), "reads": True, "touches": {"reads": ("src",)}}
 OPTIONS = {
     "extends": "fetch",
     "options": {},

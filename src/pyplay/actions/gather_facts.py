@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"bare": True, "harmless": True, "makes": (), "shown": "facts", "loads_variables": True}
 OPTIONS = {
     "extends": "setup",
     "options": {

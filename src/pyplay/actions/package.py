@@ -14,6 +14,18 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "passes_async": True,
+    "harmless": True,
+    "detects": True,
+    "touches": {
+        "independent": True,
+        "writes": ("installroot", "download_dir"),
+        "reads": ("name", "pkg", "deb"),
+        "database": "packages",
+    },
+    "named_by": ("package", "name", "pkg", "package", "deb"),
+}
 OPTIONS = {
     "options": {
         "name": {"type": "raw", "doc": "Packages, as the host's package manager names them."},

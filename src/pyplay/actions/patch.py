@@ -13,6 +13,8 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"collection": "ansible.posix", "makes": ("dest",), "touches": {"writes": ("dest",), "reads": ("src",)}}
+
 _BLOB_NAME = "patch"
 
 

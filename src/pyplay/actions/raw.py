@@ -11,6 +11,12 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "text": "command",
+    "harmless": True,
+    "shown": "output",
+    "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines"),
+}
 OPTIONS = {
     "options": {
         "_raw_params": {"type": "str", "doc": "The command line, passed to the shell unchanged."},

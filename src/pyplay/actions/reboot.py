@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"terse_errors": True, "makes": (), "fence": True}
 OPTIONS = {
     "options": {
         "boot_time_command": {

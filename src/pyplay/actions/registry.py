@@ -7,7 +7,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.normal import run as run_module
-from pyplay.playbook.action_table import SHORT_NAMES, traits_of
+from pyplay.playbook.action_table import ShortNames, traits_of
 from pyplay.shipping.reject_list import read_reject_list
 
 if TYPE_CHECKING:
@@ -16,11 +16,8 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Action, ActionCall
 
 
-ACTIONS = {name: row.file for name, row in SHORT_NAMES.items() if row.file}
-"""Maps each action's short name to its file in this package, without `.py`.
-
-For example, "debug" maps to "local/debug".
-"""
+ACTIONS = ShortNames(lambda row: row.file)
+"""The rows of the built-in actions, by short name."""
 
 
 @cache

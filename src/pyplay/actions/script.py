@@ -19,6 +19,13 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "text": "command",
+    "local_file": ("_raw_params", "cmd"),
+    "shown": "output",
+    "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines"),
+    "touches": {"writes": ("creates", "removes"), "reads": ("chdir",)},
+}
 OPTIONS = {
     "options": {
         "_raw_params": {"type": "str", "doc": "The local script and its arguments, in free form."},

@@ -13,6 +13,15 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "passes_async": True,
+    "harmless": True,
+    "detects": True,
+    "makes": (),
+    "touches": {"resource": "service"},
+    "named_by": ("service", "name", "service", "unit"),
+    "observed": "name state enabled sleep use",
+}
 OPTIONS = {
     "extends": "service",  # the module has the options; which of them are needed depends on the service manager
     "options": {

@@ -10,6 +10,16 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "text": "command",
+    "passes_async": True,
+    "ahead": "command",
+    "harmless": True,
+    "shown": "output",
+    "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines", "cmd", "start", "end", "delta"),
+    "touches": {"writes": ("creates", "removes"), "reads": ("chdir",)},
+}
+
 
 async def run(call: ActionCall) -> Result:
     """Run the command module with `_uses_shell`."""

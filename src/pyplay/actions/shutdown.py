@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"collection": "community.general", "fence": True}
 OPTIONS = {
     "options": {
         "delay": {"type": "int", "default": 0, "doc": "Seconds to wait before shutdown, rounded down to minutes."},

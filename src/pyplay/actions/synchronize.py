@@ -38,6 +38,8 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.source.shapes import ModuleOptions, Result
 
+TRAITS = {"collection": "ansible.posix", "writes_here": True, "touches": {"writes": ("dest",), "reads": ("src",)}}
+
 _SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
 _DAEMON = "rsync://"

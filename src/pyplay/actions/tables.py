@@ -112,8 +112,13 @@ def action_table(short: str) -> dict[str, Any] | None:
     """Return the OPTIONS table of the built-in action named `short`, or None if there is no such table."""
     if short in STATEMENTS:
         return STATEMENTS[short]
-    name = traits_of(short).file if short == DATA else ACTIONS.get(short)
-    return None if name is None else read_table(os.path.join(os.path.dirname(__file__), f"{name}.py"))  # noqa: PTH118, PTH120  # plain text
+    file = traits_of(short).file if short == DATA or short in ACTIONS else ""
+    return read_table(action_path(file)) if file else None
+
+
+def action_path(file: str) -> str:
+    """Return the path of an action's source. `file` is that column of its row."""
+    return f"{os.path.dirname(__file__)}/{file}.py"  # noqa: PTH120  # plain text
 
 
 def with_module_options(action_spec: Mapping[str, Any]) -> dict[str, Any]:

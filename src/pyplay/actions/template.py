@@ -18,6 +18,14 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "local_file": ("src",),
+    "subdir": "templates",
+    "ahead": "copy",
+    "makes": ("dest",),
+    "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
+    "whole_file": True,
+}
 OPTIONS = {
     "options": {
         "src": {

@@ -12,6 +12,11 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "local_file": ("src",),
+    "touches": {"independent": True, "writes": ("dest",), "reads": ("src", "creates"), "programs": True},
+}
+
 
 async def run(call: ActionCall) -> Result:
     """Run the unarchive module, and offer it the archive if `src` is a file on the controller."""

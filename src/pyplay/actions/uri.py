@@ -15,6 +15,12 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "passes_async": True,
+    "result_keys": ("status", "url", "msg"),
+    "touches": {"writes": ("dest",), "reads": ("src",)},
+}
+
 
 async def run(call: ActionCall) -> Result:
     """Run the module to send the request; `src` and the files of a form are read on the controller."""

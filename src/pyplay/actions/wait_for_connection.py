@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"terse_errors": True, "makes": (), "waits": True}
 OPTIONS = {
     "options": {
         "connect_timeout": {"type": "float", "default": 5, "doc": "Connection timeout for each attempt, in seconds."},

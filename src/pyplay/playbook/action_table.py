@@ -1,22 +1,32 @@
 """The action table: the traits of each action that the parser, the engine, workers and reporters rely on.
 
-Code that treats some actions specially calls `traits_of(action)` and reads a column, instead of comparing names. A new
-module or action needs its own file and one row here. The column defaults are conservative. They also apply to modules
-from users and collections, which have no row.
+Code that treats some actions specially calls `traits_of(action)` and reads a column, instead of comparing names. The
+column defaults are conservative. They also apply to modules from users and collections, which have no row.
+
+A built-in declares its row as the literal `TRAITS`: in its action's file if it has one, and otherwise in its module's.
+The file is read, without running it, when the row is first needed.
 
 Source: the indexes of ansible.builtin and ansible.posix, and the observed behaviour of ansible-core 2.21.
 """
 
+# ruff: noqa: PTH112, PTH120, PTH123, PTH208  # importing pathlib takes 3 ms
+
 from __future__ import annotations
 
+import os
+from collections.abc import Mapping
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Literal
 
-from pyplay.playbook.footprint import BARRIER, PACKAGES, Footprint
+from pyplay.playbook.footprint import BARRIER, Footprint
+from pyplay.source.booleans import read_boolean
 from pyplay.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, OVERRIDE_PREFIX, POSIX_COLLECTION
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Iterator
+
+    from pyplay.source.shapes import ModuleOptions
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +51,10 @@ class ActionTraits:
     The *controller side* of an action is the code that runs in a worker before and after the module, like an action
     plugin in Ansible. A *plan* is the prediction that `pyplay plan` makes. For a boolean attribute, the description
     says what is the case if the attribute is true.
+
+    In `TRAITS`, `facts` and `touches` are mappings of their classes' fields. `name` and `file` follow from the path. A
+    member of ansible.builtin sets no variables by default; in `actions/local` it contacts no host and makes nothing;
+    and if it has neither a controller side nor facts, it may be sent ahead.
 
     Attributes:
         name: The action's name within `collection`.
@@ -82,13 +96,19 @@ class ActionTraits:
         regroups: The action changes the inventory.
         loads_variables: The action exists to set variables whose names do not appear in the playbook.
         touches: What the action reads and writes on its host. The graph strategy orders tasks by this.
-        surveys: What the action reads although no option names it, as kinds of resource and absolute paths.
+        inspects: What the action reads although no option names it, as kinds of resource and absolute paths.
             For example, `getent` reads users, groups and /etc/.
         fence: Under the graph strategy, no other task runs on any host while this action runs.
         waits: The action waits for a condition on its host. A plan does not run such actions.
         may_stop: The action exists to stop hosts or change the flow of the play. If a plan cannot predict the
             outcome, it therefore lists the task.
         whole_file: The playbook determines the whole content of the file that the action writes.
+        edits_file: The action changes the attributes or a part of one file, and needs no other.
+        downloads_file: The action writes one whole file, whose content it downloads.
+        named_by: The kind of resource that the action changes, and then the options that may name one. The history
+            records these names. By default, they are the paths that the action writes.
+        observed: The options, separated by spaces, whose whole effect shows in the attributes of the call's
+            resources, or that have none. See `is_observed`.
         moving_source: The source can change while the arguments stay the same, like a URL or a git branch.
         exact_check: Check mode is cheap. If there is nothing to change, it returns the same result as a real run.
     """
@@ -124,11 +144,15 @@ class ActionTraits:
     regroups: bool = False
     loads_variables: bool = False
     touches: Footprint = BARRIER
-    surveys: tuple[str, ...] = ()
+    inspects: tuple[str, ...] = ()
     fence: bool = False
     waits: bool = False
     may_stop: bool = False
     whole_file: bool = False
+    edits_file: bool = False
+    downloads_file: bool = False
+    named_by: tuple[str, ...] = ()
+    observed: str = ""
     moving_source: bool = False
     exact_check: bool = False
 
@@ -149,283 +173,158 @@ class ActionTraits:
         """Whether the action supports `async`."""
         return self.passes_async or not self.file
 
+    @property
+    def writes_one_file(self) -> bool:
+        """Whether the action manages the file that its options name, and nothing else."""
+        return self.whole_file or self.edits_file or self.downloads_file
 
-def _builtin(name: str, **columns: Any) -> ActionTraits:
-    columns.setdefault("sets_variables", False)
-    return ActionTraits(name, **columns)
+    def is_observed(self, args: ModuleOptions) -> bool:
+        """Whether the attributes of its resources decide if a call with `args` changes something.
 
-
-def _module(name: str, **columns: Any) -> ActionTraits:
-    """Return the row of a module that has no controller side and sets no facts, and so qualifies for look-ahead."""
-    return _builtin(name, ahead=name, **columns)
-
-
-def _action(name: str, **columns: Any) -> ActionTraits:
-    """Return the row of a built-in that has a controller side."""
-    columns.setdefault("file", name)
-    return _builtin(name, **columns)
-
-
-def _local(name: str, file: str = "", **columns: Any) -> ActionTraits:
-    """Return the row of an action that runs entirely on the controller."""
-    return _action(name, file=f"local/{file or name}", contacts_host=False, makes=(), **columns)
-
-
-def _statement(name: str, **columns: Any) -> ActionTraits:
-    return _builtin(name, statement=True, text="free", **columns)
+        They do not for `file` with `recurse`, for example, because a path's attributes say nothing about the files
+        below it. Drift detection then also repeats the call in check mode.
+        """
+        if not self.observed or args.get("state") == "hard":
+            return False
+        observed = self.observed.split()
+        others = (value for name, value in args.items() if name not in observed and name[:1] != "_")
+        return all(value is None or read_boolean(value) is False for value in others)
 
 
 DATA = "pyplay.builtin.data"
 
-_PATH = ("path", "dest", "destfile", "name")
-_HOST_NAMES = FactNames(("ansible_domain", "ansible_fqdn", "ansible_hostname", "ansible_nodename"))
-_GATHERED_FACTS = FactNames(("gather_subset", "module_setup"), ("ansible_", "facter_", "ohai_"))
-_DEST, _SRC = ("dest",), ("src",)
-_OUTPUT = ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines")
-_COMMAND = (*_OUTPUT, "cmd", "start", "end", "delta")
+_PACKAGE = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
+_INSTALLED_MODULES = f"{_PACKAGE}/_modules"
+MODULES_DIRECTORY = (
+    _INSTALLED_MODULES if os.path.isdir(_INSTALLED_MODULES) else os.path.normpath(f"{_PACKAGE}/../../modules")
+)
+"""The directory of the built-in modules: `pyplay/_modules` if installed, or `modules/` in a checkout."""
+
 _KUBERNETES = (
     "helm", "helm_info", "helm_plugin", "helm_plugin_info", "helm_repository", "k8s", "k8s_cluster_info", "k8s_cp",
     "k8s_drain", "k8s_exec", "k8s_info", "k8s_json_patch", "k8s_log", "k8s_rollback", "k8s_scale", "k8s_service",
 )  # fmt: skip
 
-_TOUCHES_NOTHING = Footprint(independent=True)
-_READS_FILES = Footprint(independent=True, reads=(*_PATH, "paths", "src"))
-_EDITS_FILE = Footprint(independent=True, writes=_PATH)
-_WRITES_FILE = Footprint(independent=True, writes=_DEST, reads=_SRC)
-_CHECKS_OUT = Footprint(
-    independent=True, writes=("dest", "archive", "separate_git_dir"), parents=True, programs=True, downloads=True,
-    reads=("repo", "name", "repository", "key_file", "reference", "executable"),
-)  # fmt: skip
-_INSTALLS = Footprint(
-    independent=True, writes=("installroot", "download_dir"), reads=("name", "pkg", "deb"), database=PACKAGES
-)
-_PACKAGE_SETTINGS = Footprint(database=PACKAGES)
-_RUNS_COMMAND = Footprint(writes=("creates", "removes"), reads=("chdir",))
-_SERVICE = Footprint(resource="service")
 
-TABLE: tuple[ActionTraits, ...] = (
-    _local(
-        "add_host",
-        once_per_batch=True,
-        sets_variables=True,
-        args_are_variables=True,
-        regroups=True,
-        loads_variables=True,
-    ),
-    _module("apt", touches=_INSTALLS),
-    _module("apt_key", touches=_PACKAGE_SETTINGS),
-    _module("apt_repository", touches=_PACKAGE_SETTINGS),
-    _action("assemble", makes=_DEST, whole_file=True, touches=_WRITES_FILE),
-    _local("assert", file="assert_", computes=True, harmless=True, layer=None, expression="that", may_stop=True),
-    _action("async_status", harmless=True, makes=(), waits=True),
-    _module("blockinfile", makes=_PATH, exact_check=True, touches=_EDITS_FILE),
-    _module("command", text="command", shown="output", result_keys=_COMMAND, touches=_RUNS_COMMAND),
-    _action(
-        "copy", ahead="copy", local_file=("src",), makes=_DEST, whole_file=True, exact_check=True, touches=_WRITES_FILE
-    ),
-    _module("cron", makes=(), touches=Footprint(database="crontabs")),
-    _module("deb822_repository", touches=_PACKAGE_SETTINGS),
-    _module("debconf", makes=(), touches=_PACKAGE_SETTINGS),
-    _local(
-        "debug",
-        bare=True,
-        computes=True,
-        harmless=True,
-        layer=None,
-        shown="message",
-        expression="var",
-        touches=_TOUCHES_NOTHING,
-    ),
-    _module("dnf", touches=_INSTALLS),
-    _module("dnf5", touches=_INSTALLS),
-    _module("dpkg_selections", makes=(), touches=_PACKAGE_SETTINGS),
-    _module("expect", text="command", result_keys=_COMMAND, touches=_RUNS_COMMAND),
-    _local("fail", terse_errors=True, harmless=True, layer=None, may_stop=True),
-    _action("fetch", writes_here=True, makes=(), reads=True, touches=Footprint(reads=_SRC)),
-    _module("file", makes=_PATH, exact_check=True, touches=Footprint(independent=True, writes=_PATH, reads=_SRC)),
-    _module("find", makes=(), reads=True, result_keys=("files", "matched", "examined"), touches=_READS_FILES),
-    _action("gather_facts", bare=True, harmless=True, makes=(), shown="facts", loads_variables=True),
-    _module(
-        "get_url",
-        makes=_DEST,
-        moving_source=True,
-        touches=Footprint(
-            independent=True, writes=_DEST, reads=("url", "tmp_dest", "client_cert", "client_key"), downloads=True
+def _statement(name: str, *, sets_variables: bool = False, **columns: Any) -> ActionTraits:
+    return ActionTraits(name, statement=True, text="free", sets_variables=sets_variables, **columns)
+
+
+_WITHOUT_A_FILE = {
+    row.name: row
+    for row in (
+        _statement("import_playbook"),
+        _statement("import_role"),
+        _statement("import_tasks"),
+        _statement("include_role", sets_variables=True, writes_here=True),  # on behalf of the included tasks
+        _statement("include_tasks", sets_variables=True, writes_here=True),
+        _statement("meta", contacts_host=False, makes=(), may_stop=True),
+        ActionTraits(
+            "firewalld",
+            POSIX_COLLECTION,
+            touches=Footprint(database="firewall"),
+            named_by=("firewall", "service", "port"),
         ),
-    ),
-    _builtin(
-        "getent",
-        facts=FactNames(prefixes=("getent_",)),
-        sets_variables=True,
-        makes=(),
-        reads=True,
-        loads_variables=True,
-        surveys=("user", "group", "/etc/"),
-    ),
-    _module("git", moving_source=True, touches=_CHECKS_OUT),
-    _module("group", touches=Footprint(resource="group", database="accounts")),
-    _local("group_by", terse_errors=True, ordered=True, sets_variables=True, regroups=True, loads_variables=True),
-    _builtin("hostname", facts=_HOST_NAMES, makes=(), fence=True),
-    _statement("import_playbook"),
-    _statement("import_role"),
-    _statement("import_tasks"),
-    _statement("include_role", sets_variables=True, writes_here=True),  # on behalf of the included tasks
-    _statement("include_tasks", sets_variables=True, writes_here=True),
-    _local(
-        "include_vars",
-        text="free",
-        local_file=("_raw_params", "file"),
-        subdir="vars",
-        layer="include_vars",
-        loads_variables=True,
-        sets_variables=True,
-    ),
-    _module("iptables", touches=Footprint(database="firewall")),
-    _module("known_hosts", makes=("path",), touches=Footprint(writes=("path",))),
-    _module("lineinfile", makes=_PATH, exact_check=True, touches=_EDITS_FILE),
-    _statement("meta", contacts_host=False, makes=(), may_stop=True),
-    _builtin(
-        "mount_facts",
-        facts=FactNames(("aggregate_mounts", "mount_points")),
-        sets_variables=True,
-        sure_facts=("mount_points",),
-        surveys=("mount", "/etc/fstab"),
-    ),
-    _action("package", passes_async=True, harmless=True, touches=_INSTALLS, detects=True),
-    _builtin(
-        "package_facts",
-        facts=FactNames(("packages",)),
-        sets_variables=True,
-        makes=(),
-        reads=True,
-        sure_facts=("packages",),
-        surveys=("package",),
-    ),
-    _local("pause", once_per_batch=True, result_keys=("user_input",), fence=True),
-    _module("ping", bare=True, makes=()),
-    _module(
-        "pip",
-        touches=Footprint(writes=("virtualenv",), reads=("requirements", "chdir"), parents=True, database=PACKAGES),
-    ),
-    _action("raw", text="command", harmless=True, shown="output", result_keys=_OUTPUT),
-    _action("reboot", terse_errors=True, makes=(), fence=True),
-    _module("replace", makes=_PATH, exact_check=True, touches=_EDITS_FILE),
-    _module("rpm_key", touches=_PACKAGE_SETTINGS),
-    _action(
-        "script",
-        text="command",
-        local_file=("_raw_params", "cmd"),
-        shown="output",
-        result_keys=_OUTPUT,
-        touches=_RUNS_COMMAND,
-    ),
-    _action("service", passes_async=True, harmless=True, makes=(), touches=_SERVICE, detects=True),
-    _builtin(
-        "service_facts",
-        facts=FactNames(("services",)),
-        sets_variables=True,
-        makes=(),
-        sure_facts=("services",),
-        surveys=("service", "/etc/systemd/", "/usr/lib/systemd/", "/lib/systemd/", "/etc/init.d/"),
-    ),
-    _local(
-        "set_fact",
-        computes=True,
-        layer="set_facts",
-        sets_variables=True,
-        args_are_variables=True,
-        touches=_TOUCHES_NOTHING,
-    ),
-    _local("set_stats", terse_errors=True, ordered=True, fence=True),
-    _builtin("setup", facts=_GATHERED_FACTS, bare=True, makes=(), shown="facts", loads_variables=True),
-    _action(
-        "shell",
-        text="command",
-        passes_async=True,
-        ahead="command",
-        harmless=True,
-        shown="output",
-        result_keys=_COMMAND,
-        touches=_RUNS_COMMAND,
-    ),
-    _module("slurp", makes=(), reads=True, result_keys=("content", "source", "encoding"), touches=_READS_FILES),
-    _module("stat", makes=(), reads=True, result_keys=("stat",), touches=_READS_FILES),
-    _module("subversion", moving_source=True, touches=_CHECKS_OUT),
-    _module("systemd", makes=(), touches=_SERVICE),
-    _module("systemd_service", makes=(), touches=_SERVICE),
-    _module("sysvinit", makes=(), touches=_SERVICE),
-    _module("tempfile", result_keys=("path",)),
-    _action(
-        "template",
-        ahead="copy",
-        local_file=("src",),
-        subdir="templates",
-        makes=_DEST,
-        whole_file=True,
-        touches=_WRITES_FILE,
-    ),
-    _action(
-        "unarchive",
-        local_file=("src",),
-        touches=Footprint(independent=True, writes=_DEST, reads=("src", "creates"), programs=True),
-    ),
-    _action(
-        "uri", passes_async=True, result_keys=("status", "url", "msg"), touches=Footprint(writes=_DEST, reads=_SRC)
-    ),
-    _module("user", touches=Footprint(writes=("home",), resource="user", database="accounts")),
-    _local("validate_argument_spec", fence=True),
-    _module("wait_for", makes=(), waits=True),
-    _action("wait_for_connection", terse_errors=True, makes=(), waits=True),
-    _module("yum_repository", touches=_PACKAGE_SETTINGS),
-    ActionTraits("acl", POSIX_COLLECTION, makes=("path",), touches=Footprint(writes=("path",))),
-    ActionTraits("at", POSIX_COLLECTION),
-    ActionTraits("authorized_key", POSIX_COLLECTION, makes=("path",), touches=Footprint(database="accounts")),
-    ActionTraits("firewalld", POSIX_COLLECTION, touches=Footprint(database="firewall")),
-    ActionTraits("firewalld_info", POSIX_COLLECTION),
-    ActionTraits(
-        "mount",
-        POSIX_COLLECTION,
-        touches=Footprint(writes=("path", "name"), reads=_SRC, parents=True, database="mounts"),
-    ),
-    ActionTraits("patch", POSIX_COLLECTION, file="patch", makes=_DEST, touches=Footprint(writes=_DEST, reads=_SRC)),
-    ActionTraits("seboolean", POSIX_COLLECTION, makes=()),
-    ActionTraits("selinux", POSIX_COLLECTION, makes=()),
-    ActionTraits(
-        "synchronize",
-        POSIX_COLLECTION,
-        file="synchronize",
-        touches=Footprint(writes=_DEST, reads=_SRC),
-        writes_here=True,
-    ),
-    ActionTraits("sysctl", POSIX_COLLECTION, makes=(), touches=Footprint(database="sysctl")),
-    ActionTraits("data", "pyplay.builtin", file="local/data", sets_variables=False, makes=()),
-    ActionTraits("shutdown", "community.general", file="shutdown", fence=True),
-    *(ActionTraits(name, "kubernetes.core", file="kubernetes", passes_async=True) for name in _KUBERNETES),
-)
-
-SHORT_NAMES: Mapping[str, ActionTraits] = {
-    row.name: row for row in TABLE if row.collection in (BUILTIN_COLLECTION, POSIX_COLLECTION)
+        ActionTraits("firewalld_info", POSIX_COLLECTION),
+        *(ActionTraits(name, "kubernetes.core", file="kubernetes", passes_async=True) for name in _KUBERNETES),
+    )
 }
-"""The rows by unqualified name."""
+"""The rows of statements, and of modules that come from their collections."""
 
-_ROWS_BY_ANY_NAME = {row.full_name: row for row in TABLE} | {
-    prefix + name: row for prefix in ("", *CORE_PREFIXES) for name, row in SHORT_NAMES.items()
-}
+
+def _files_in(directory: str) -> dict[str, str]:
+    """Return the paths of the Python files by action. The file of `assert` is `assert_.py`."""
+    return {name[:-3].rstrip("_"): f"{directory}/{name}" for name in os.listdir(directory) if name.endswith(".py")}
+
+
+_MODULE_FILES = _files_in(MODULES_DIRECTORY)
+_ACTION_FILES = _files_in(f"{_PACKAGE}/actions") | _files_in(f"{_PACKAGE}/actions/local")  # with their helpers
+
+
+def _declaration(path: str) -> bytes:
+    """Return the text of the literal `TRAITS` in one of pyplay's own files, or b"" if it has none."""
+    with open(path, "rb") as file:
+        rest = file.read().partition(b"\nTRAITS = ")[2]
+    return rest[: rest.index(b"\n}") + 2] if rest.startswith(b"{\n") else rest.partition(b"\n")[0]
+
+
+@cache
+def _read_row(name: str) -> ActionTraits | None:
+    """Return the row that the files called `name` declare, or None if they are only helpers of actions."""
+    if name in _ACTION_FILES and (literal := _declaration(_ACTION_FILES[name])):
+        file = _ACTION_FILES[name].removeprefix(f"{_PACKAGE}/actions/").removesuffix(".py")
+    elif name in _MODULE_FILES:
+        file, literal = "", _declaration(_MODULE_FILES[name]) or b"{}"
+    else:
+        return None
+    columns: dict[str, Any] = eval(literal, {"__builtins__": {}})  # noqa: S307  # our own text; `ast` is slow to import
+    if "collection" not in columns:
+        columns.setdefault("sets_variables", False)
+        if file.startswith("local/"):
+            columns = {"contacts_host": False, "makes": (), **columns}
+        elif not file and "facts" not in columns:
+            columns.setdefault("ahead", name)
+    for column, kind in (("facts", FactNames), ("touches", Footprint)):
+        if column in columns:
+            columns[column] = kind(**columns[column])
+    return ActionTraits(name, file=file, **columns)
+
+
+def _row(name: str) -> ActionTraits | None:
+    """Return the row with this `name`, in whichever collection, or None."""
+    return _read_row(str(name)) if name in _MODULE_FILES or name in _ACTION_FILES else _WITHOUT_A_FILE.get(name)
+
+
+@cache
+def all_traits() -> tuple[ActionTraits, ...]:
+    """Return all rows. This reads all their files, which listings and short runs should not wait for."""
+    return tuple(filter(None, map(_row, sorted({*_MODULE_FILES, *_ACTION_FILES, *_WITHOUT_A_FILE}))))
+
+
+class ShortNames(Mapping[str, ActionTraits]):
+    """The rows that have an unqualified name, and that `selects` accepts. Iterating costs as much as `all_traits`."""
+
+    def __init__(self, selects: Callable[[ActionTraits], object]) -> None:
+        self._selects = selects
+
+    def __getitem__(self, name: str) -> ActionTraits:
+        row = _row(name)
+        if row is None or row.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION) or not self._selects(row):
+            raise KeyError(name)
+        return row
+
+    def __iter__(self) -> Iterator[str]:
+        return (row.name for row in all_traits() if row.name in self)
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+
+SHORT_NAMES = ShortNames(lambda _: True)
 _DEFAULT_TRAITS = ActionTraits("", "")
-_FACTS = [row.facts for row in TABLE if row.facts is not NO_FACTS]
 
 
+@lru_cache(4096)  # bounded, because a name can come from a host
 def traits_of(action: str) -> ActionTraits:
     """Return the row of `action` (a short or full name), or the defaults if it has none."""
-    row = _ROWS_BY_ANY_NAME.get(action)
-    if row is not None:
-        return row
-    return _override_traits(action) if action.startswith(OVERRIDE_PREFIX) else _DEFAULT_TRAITS
+    if action.startswith(OVERRIDE_PREFIX):
+        return _override_traits(action)
+    name = action.rpartition(".")[2]
+    if action.removesuffix(name) in ("", *CORE_PREFIXES):
+        return SHORT_NAMES.get(name, _DEFAULT_TRAITS)
+    row = _row(name)
+    return row if row is not None and row.full_name == action else _DEFAULT_TRAITS
 
 
 def is_builtin_fact(name: str) -> bool:
     """Whether a built-in module may return a fact called `name`."""
-    return any(name in names for names in _FACTS)
+    return any(name in names for names in _builtin_facts())
+
+
+@cache
+def _builtin_facts() -> list[FactNames]:
+    """Most runs ask for these, so only the few rows with facts are evaluated."""
+    return [traits_of(name).facts for name, path in _MODULE_FILES.items() if b'"facts": {' in _declaration(path)]
 
 
 def _override_traits(action: str) -> ActionTraits:

@@ -2,22 +2,21 @@
 
 from __future__ import annotations
 
+import sys
+
 from pyplay.diagnostics.suggest import nearest
-from pyplay.playbook.action_table import SHORT_NAMES, traits_of
+from pyplay.playbook.action_table import SHORT_NAMES, ShortNames, traits_of
 from pyplay.playbook.statements import META_ACTIONS, option_names
 from pyplay.source.prefixes import BUILTIN_COLLECTION, BUILTIN_PREFIX, CORE_COLLECTIONS, short_name
 
 __all__ = ["META_ACTIONS"]
 
 
-BUILTIN = frozenset(name for name, row in SHORT_NAMES.items() if row.collection == BUILTIN_COLLECTION)
+BUILTIN = ShortNames(lambda row: row.collection == BUILTIN_COLLECTION).keys()
 """Short names of all built-in modules."""
 
 ALIASES = {"yum": "dnf"}
 """Legacy short names and the built-in modules that they map to."""
-
-_FULL_NAMES = {name: row.full_name for name, row in SHORT_NAMES.items()}
-"""Full names by short name. They are built once, so that thousands of tasks share the same strings."""
 
 RAW_OPTIONS = frozenset({
     "creates", "removes", "chdir", "executable", "stdin", "stdin_add_newline", "strip_empty_ends", "warn",
@@ -37,8 +36,8 @@ def resolve_action(name: str) -> str:
     for the module's file must use the name as written, not this result.
     """
     short = short_name(name)
-    short = ALIASES.get(short, short)
-    return _FULL_NAMES.get(short, name)
+    row = SHORT_NAMES.get(ALIASES.get(short, short))
+    return name if row is None else sys.intern(row.full_name)  # thousands of tasks share the string
 
 
 def is_builtin(name: str) -> bool:

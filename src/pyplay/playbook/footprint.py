@@ -1,7 +1,7 @@
 """Footprints: what a module reads and writes on its host.
 
-The footprint is the `touches` column in `action_table.py`. The graph strategy compares footprints to decide which tasks
-may run at the same time.
+The footprint is `touches` in a module's `TRAITS`. The graph strategy compares footprints to decide which tasks may
+run at the same time.
 """
 
 from __future__ import annotations

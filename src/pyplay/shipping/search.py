@@ -15,11 +15,10 @@ from pyplay.content.collection_homes import ACTION_GROUPS, full_name, install_hi
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
-from pyplay.playbook.action_table import DATA, traits_of
+from pyplay.playbook.action_table import DATA, MODULES_DIRECTORY, traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action
 from pyplay.shipping.reject_list import RejectList, read_reject_list
 from pyplay.source import inputs
-from pyplay.source.paths import is_dir
 from pyplay.source.prefixes import (
     BUILTIN_PREFIX,
     CORE_COLLECTIONS,
@@ -116,16 +115,10 @@ class CanonicalName:
 
 
 def builtin_directory() -> Path:
-    """Return the directory of the built-in modules: `pyplay/_modules` if installed, or `modules/` in a checkout."""
+    """Return the directory of the built-in modules."""
     from pathlib import Path  # noqa: PLC0415  # slow to import
 
-    return Path(_builtin_path())
-
-
-def _builtin_path() -> str:
-    package = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))  # noqa: PTH120  # str, not Path
-    installed = os.path.join(package, "_modules")  # noqa: PTH118  # str, not Path
-    return installed if is_dir(installed) else os.path.join(os.path.dirname(os.path.dirname(package)), "modules")  # noqa: PTH118, PTH120  # plain text
+    return Path(MODULES_DIRECTORY)
 
 
 class ModuleSearch:
@@ -154,7 +147,7 @@ class ModuleSearch:
         collections: Collections | None = None,
     ) -> None:
         self.collections = Collections() if collections is None else collections
-        self._builtin = builtin or _builtin_path()
+        self._builtin = builtin or MODULES_DIRECTORY
         configured = settings.library if settings else ()
         self._playbook_dirs = list(playbook_dirs)
         self._roles: dict[str, None] = {}

@@ -10,11 +10,10 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from functools import lru_cache
-from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay import actions
 from pyplay.actions.registry import ACTIONS
+from pyplay.actions.tables import action_path
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.search import ModuleSearch, builtin_directory
@@ -47,7 +46,7 @@ def _sources(task: Task, names: ModuleNames) -> Iterator[str]:
     traits = traits_of(task.resolved_action)
     yield from (f"{builtin_directory()}/{name}.py" for name in (traits.name, traits.ahead) if name)
     if traits.name in ACTIONS:
-        yield str(Path(actions.__file__).parent / f"{ACTIONS[traits.name]}.py")
+        yield action_path(traits.file)
     if plugin := names.action_plugin(task):
         yield plugin.path
     if isinstance(names, ModuleSearch):

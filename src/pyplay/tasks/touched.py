@@ -13,24 +13,7 @@ if TYPE_CHECKING:
 
     from pyplay.source.shapes import ModuleOptions, ResultView
 
-_PACKAGES = "package", ("name", "pkg", "package", "deb")
-_SERVICES = "service", ("name", "service", "unit")
-_NAMED_BY = {
-    **dict.fromkeys(("apk", "apt", "dnf", "dnf5", "package", "pacman", "pkgng", "yum", "zypper"), _PACKAGES),
-    **dict.fromkeys(("service", "systemd", "systemd_service", "sysvinit"), _SERVICES),
-    "apt_repository": ("repository", ("repo",)),
-    "authorized_key": ("authorized_key", ("user",)),
-    "deb822_repository": ("repository", ("name",)),
-    "firewalld": ("firewall", ("service", "port")),
-    "group": ("group", ("name",)),
-    "iptables": ("firewall", ("chain",)),
-    "mount": ("mount", ("path", "name")),
-    "pip": ("pip", ("name", "requirements")),
-    "sysctl": ("sysctl", ("name", "key")),
-    "user": ("user", ("name", "user")),
-    "yum_repository": ("repository", ("name",)),
-}
-"""By module: the kind of its resources, and the options that may name them."""
+_OTHER_PACKAGE_MODULES = ("apk", "pacman", "pkgng", "yum", "zypper")
 
 
 def touched_by(action: str, arguments: ModuleOptions, result: ResultView) -> list[tuple[str, str]]:
@@ -38,8 +21,8 @@ def touched_by(action: str, arguments: ModuleOptions, result: ResultView) -> lis
     traits, module = traits_of(action), short_name(action).rpartition(".")[2]
     if not traits.contacts_host or traits.writes_here:
         return []
-    if module in _NAMED_BY:
-        kind, options = _NAMED_BY[module]
+    if named_by := traits_of("package" if module in _OTHER_PACKAGE_MODULES else module).named_by:
+        kind, options = named_by[0], named_by[1:]
         return [(kind, name.strip()) for text in _texts(arguments, options) for name in _split(kind, text)]
     paths = list(_texts(arguments, traits.touches.writes or ("path", "dest")))
     if len(paths) == 1:  # the module has expanded `~`, and added the file's name to a directory

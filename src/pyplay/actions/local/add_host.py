@@ -17,6 +17,13 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "once_per_batch": True,
+    "sets_variables": True,
+    "args_are_variables": True,
+    "regroups": True,
+    "loads_variables": True,
+}
 OPTIONS = {
     "options": {
         "name": {

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"computes": True, "harmless": True, "layer": None, "expression": "that", "may_stop": True}
 OPTIONS = {
     "options": {
         "that": {

@@ -10,6 +10,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"collection": "pyplay.builtin", "sets_variables": False, "makes": ()}
 OPTIONS = {
     "options": {"input": {"type": "raw", "doc": "Any value. Changing it counts as an update."}},
     "check_mode": "full",

@@ -20,6 +20,15 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import Result
     from pyplay.templating.templar import Templar
 
+TRAITS = {
+    "bare": True,
+    "computes": True,
+    "harmless": True,
+    "layer": None,
+    "shown": "message",
+    "expression": "var",
+    "touches": {"independent": True},
+}
 OPTIONS = {
     "options": {
         "msg": {"type": "raw", "default": "Hello world!", "nullable": True, "doc": "The value to show."},

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"terse_errors": True, "harmless": True, "layer": None, "may_stop": True}
 OPTIONS = {
     "options": {
         "msg": {"type": "raw", "default": "Failed as requested from task", "doc": "The failure message."},

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
 OPTIONS = {
     "options": {
         "key": {"type": "str", "required": True, "doc": "Name of the group; spaces become dashes."},

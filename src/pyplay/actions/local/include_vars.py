@@ -31,6 +31,14 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.source.shapes import ModuleOptions, Result
 
+TRAITS = {
+    "text": "free",
+    "local_file": ("_raw_params", "file"),
+    "subdir": "vars",
+    "layer": "include_vars",
+    "sets_variables": True,
+    "loads_variables": True,
+}
 OPTIONS = {
     "options": {
         "_raw_params": {"type": "str", "doc": "The file, in free form."},

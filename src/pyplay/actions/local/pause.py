@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"once_per_batch": True, "result_keys": ("user_input",), "fence": True}
 OPTIONS = {
     "options": {
         "seconds": {"type": "float", "doc": "Seconds to wait; fractions are ignored."},

@@ -14,6 +14,13 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {
+    "computes": True,
+    "layer": "set_facts",
+    "sets_variables": True,
+    "args_are_variables": True,
+    "touches": {"independent": True},
+}
 OPTIONS = {
     "options": {
         "cacheable": {"type": "bool", "default": False, "doc": "Also store the values in the fact cache, as facts."},

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import ModuleOptions, Result
 
+TRAITS = {"terse_errors": True, "ordered": True, "fence": True}
 OPTIONS = {
     "options": {
         "data": {"type": "raw", "doc": "A mapping of names to values."},

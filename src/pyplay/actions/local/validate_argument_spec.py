@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
+TRAITS = {"fence": True}
 OPTIONS = {
     "options": {
         "argument_spec": {"type": "raw", "required": True, "doc": "Options by name, as in `meta/argument_specs.yml`."},

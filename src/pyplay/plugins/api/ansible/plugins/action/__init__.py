@@ -16,7 +16,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playbook.action_table import SHORT_NAMES
+from pyplay.actions.registry import ACTIONS
 from pyplay.plugins.api.ansible.errors import *
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
@@ -299,7 +299,7 @@ def builtin_action(name: str) -> type[ActionBase]:
     return ActionModule
 
 
-BUILTINS = (*MODULE_ACTIONS, *(name for name, row in SHORT_NAMES.items() if row.file))
+BUILTINS = (*MODULE_ACTIONS, *ACTIONS)
 
 
 def builtin_members(name: str) -> Mapping[str, object]:
