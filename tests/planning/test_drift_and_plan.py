@@ -22,10 +22,10 @@ from ledger_rows import ledger_at, report
 
 from pyplay.ledger.drift import watched_attributes
 from pyplay.ledger.model import Key
-from pyplay.ledger.observed_options import OBSERVED_OPTIONS, is_observed
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.writer import Writer
 from pyplay.planning.record.state_reader import StateReader
+from pyplay.playbook.action_table import all_traits, traits_of
 from pyplay.startup.dataclass import replace
 
 KEY, OTHER_KEY = (f"ssh-ed25519 {base64.b64encode(bytes(16) + tail).decode()} c" for tail in (b"one", b"two"))
@@ -126,14 +126,15 @@ def options_of(pyplay, modules):
 
 
 def test_the_tables_follow_the_options_of_the_modules(pyplay):
-    documented = options_of(pyplay, {*MODULES, *OBSERVED_OPTIONS})
+    observed_options = {row.name: set(row.observed.split()) for row in all_traits() if row.observed}
+    documented = options_of(pyplay, {*MODULES, *observed_options})
     for module, (plain, options) in MODULES.items():
         assert documented[module].keys() - UNTRIED <= {*plain, *options}, module
-    for module, observed in OBSERVED_OPTIONS.items():
+    for module, observed in observed_options.items():
         aliases = {alias for option in documented[module].values() for alias in option.get("aliases", ())}
         assert observed <= {*documented[module], *aliases}, module
         for option in documented[module].keys() - observed:
-            assert not is_observed(module, {option: "x"}), (module, option)
+            assert not traits_of(module).is_observed({option: "x"}), (module, option)
 
 
 @pytest.mark.long

@@ -55,6 +55,10 @@ def _start_zygote(command: str) -> Zygote | None:
     try:
         from pyplay.executor import preload  # noqa: PLC0415  # most commands run nothing
 
-        return {"plan": preload.planning_zygote, "apply": preload.applying_zygote}.get(command, preload.early_zygote)()
+        if command not in ("plan", "apply") and not preload.may_record_plain_runs():
+            return preload.early_zygote()
+        from pyplay.planning.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
+
+        return {"plan": planning_zygote, "apply": applying_zygote}.get(command, recording_zygote)()
     except Exception:  # noqa: BLE001  # the error recurs when the run starts, and is reported then
         return None

@@ -1,6 +1,6 @@
 """Look up a task's *footprint*, which describes what its module reads and writes.
 
-The footprints of built-in modules are in `playbook/action_table.py`. The effects of modules from users and collections
+The footprints of built-in modules are in their files, in `TRAITS`. The effects of modules from users and collections
 are unknown, so their tasks keep their position relative to all other tasks.
 
 This module also lists the files that affect tasks indirectly, such as /etc/resolv.conf for a download.

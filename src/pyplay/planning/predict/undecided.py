@@ -28,15 +28,14 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import ModuleOptions, Result
 
-_WRITERS = ("assemble", "copy", "template")
-_EDITORS = ("blockinfile", "file", "lineinfile", "replace")
 _LEFT_OUT = ("owner", "group", "validate")  # an earlier task may create the account; a validator is a program
 
 
 def can_observe(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` only manages files, and `args` say which."""
     is_known = bool(args) and unknown_in({**args, "content": None}) is None
-    return is_known and traits_of(task.resolved_action).name in (*_WRITERS, *_EDITORS)
+    row = traits_of(task.resolved_action)
+    return is_known and (row.whole_file or row.edits_file)
 
 
 async def observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
@@ -56,10 +55,10 @@ async def observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
 
     args = {name: value for name, value in call.args.items() if name not in _LEFT_OUT}
     call = replace(call, args=args, remote=intercepted(call.remote, probe))
-    action = traits_of(call.task.resolved_action).name
-    has_local_source = action == "copy" and "content" not in args and not args.get("remote_src")
+    row = traits_of(call.task.resolved_action)
+    has_local_source = row.name == "copy" and "content" not in args and not args.get("remote_src")
     with suppress(ActionFailed, AuthorError, BecomeError, RunnerError):
-        if action in _EDITORS or (has_local_source and reads_source):
+        if row.edits_file or (has_local_source and reads_source):
             await action_of(call.task.resolved_action)(call)
         else:
             place = {name: args[name] for name in ("dest", "follow", "force") if name in args}

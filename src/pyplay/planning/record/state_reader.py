@@ -22,12 +22,11 @@ from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.drift import ON_REQUEST, contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.model import Key
-from pyplay.ledger.observed_options import is_observed
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.observation import request
 from pyplay.planning.record.examine import Terms, examine, place_of
 from pyplay.planning.record.protocol import IDS
-from pyplay.playbook.action_table import DATA
+from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import dataclass
@@ -194,7 +193,9 @@ class StateReader:
             module, args = short_name(deciding.module), self.ledger.arguments(deciding.arguments)
             is_line = names == ["content"] and key.kind == "part" and module == "lineinfile"
             # A call for recorded ids has no say: it never makes another resource in place of one that is gone.
-            decides = len(calls) == 1 and args is not None and IDS not in args and not is_observed(module, args)
+            decides = (
+                len(calls) == 1 and args is not None and IDS not in args and not traits_of(module).is_observed(args)
+            )
             if is_line or decides:
                 probe = await self._probe_once(connect, deciding, probes)
                 if not isinstance(probe, str) and key.id in probe and not probe[key.id].changes:
@@ -210,7 +211,7 @@ class StateReader:
                 args is None
                 or (claim.machine, claim.route) != (deciding.machine, deciding.route)
                 or claim.present != (entry.attributes is not None)  # a later task undoes this one
-                or is_observed(short_name(claim.module), args)
+                or traits_of(claim.module).is_observed(args)
                 or (is_list(ignored) and "all" in ignored)
             ):
                 continue

@@ -17,7 +17,6 @@ if TYPE_CHECKING:
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""
-_FILE_WRITERS = ("assemble", "blockinfile", "copy", "file", "get_url", "lineinfile", "replace", "template")
 
 
 def is_read(task: Task) -> bool:
@@ -68,7 +67,7 @@ def is_harmless(task: Task, args: ModuleOptions) -> bool:
 def is_temporary(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` creates a temporary path, or changes only such a path or files below it."""
     row = traits_of(task.resolved_action)
-    if row.name not in _FILE_WRITERS:
+    if not row.writes_one_file:
         return row.name == "tempfile"
     paths = [args[option] for option in row.makes or () if option in args]
     is_link = row.name == "file" and "src" in args  # its mode and owner are those of another file
@@ -77,7 +76,8 @@ def is_temporary(task: Task, args: ModuleOptions) -> bool:
 
 def is_temporary_step(step: Step) -> bool:
     """Whether `step`, which a plan calls harmless, is one of a module that writes files, such as temporary ones."""
-    return traits_of(step.action).name in ("tempfile", *_FILE_WRITERS) and step.verdict is not Verdict.READ
+    row = traits_of(step.action)
+    return (row.writes_one_file or row.name == "tempfile") and step.verdict is not Verdict.READ
 
 
 def _is_temporary_path(value: Any) -> bool:
@@ -112,8 +112,8 @@ def interfering_task(task: Task, args: ModuleOptions, forecast: Forecast) -> str
     row = traits_of(task.resolved_action)
     if not row.name:  # a third-party module may read anything
         return forecast.first
-    kinds = [name for name in row.surveys if not name.startswith("/")]
-    trees = [name for name in row.surveys if name.startswith("/")]
+    kinds = [name for name in row.inspects if not name.startswith("/")]
+    trees = [name for name in row.inspects if name.startswith("/")]
     if any(isinstance(value, str) and value.startswith("~") for value in args.values()):
         kinds.append("user")
     paths = (*trees, *map(_tree_of, paths_in(args)))

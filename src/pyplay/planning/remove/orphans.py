@@ -17,11 +17,10 @@ from pyplay.planning.record.sources import missing_sources
 from pyplay.planning.remove.dispositions import PlannedResources
 from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.uses import Uses
-from pyplay.playbook.action_table import TABLE, traits_of
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.source.booleans import read_boolean
-from pyplay.source.prefixes import short_name
 from pyplay.startup.fork_safety import cached_property
 from pyplay.startup.late_modules import late_modules
 
@@ -36,7 +35,6 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.remover import Remover
     from pyplay.planning.remove.trace import Trace
 
-_FILE_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
 _MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
@@ -273,7 +271,8 @@ class ScopeView:
         ):
             suspects.always.add(suspect)
             return
-        is_similar = step.action == claim.action or {short_name(step.action), short_name(claim.action)} <= _FILE_WRITERS
+        rows = traits_of(step.action), traits_of(claim.action)
+        is_similar = step.action == claim.action or all(row.whole_file or row.downloads_file for row in rows)
         if not is_similar:
             return
         arguments = step.arguments or {}
