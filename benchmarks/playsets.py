@@ -11,7 +11,7 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
-from pyplay.cli.playsets.project import Project
+from pyplay.playset.project import Project
 from pyplay.playset.rollout.schedule import schedule
 from pyplay.playset.rollout.state import Health, Phase
 

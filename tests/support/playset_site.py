@@ -15,7 +15,7 @@ import yaml
 from starts import PYPLAY, run_command
 from web import Server, serving
 
-from pyplay.cli.playsets.project import Project
+from pyplay.playset.project import Project
 from pyplay.playset.values import for_display
 
 TEMPLATE = {"name": "app-{{ n }}", "playbook": "app/site.yml", "hosts": "h1"}

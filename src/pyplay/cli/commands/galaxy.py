@@ -18,7 +18,7 @@ import yaml
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_lock import current_environment, print_warning
+from pyplay.cli.tools.install_options import current_environment, print_warning
 from pyplay.content import installed
 from pyplay.content.collections import CollectionSelector
 from pyplay.content.context import FetchContext, InstallOptions

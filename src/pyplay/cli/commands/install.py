@@ -13,7 +13,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_lock import LOCK_OPTIONS, RequirementSet, current_environment, read_sets
+from pyplay.cli.tools.install_options import LOCK_OPTIONS, RequirementSet, current_environment, read_sets
 from pyplay.content import installed
 from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.install import Installer

@@ -43,7 +43,7 @@ def run(**params: Any) -> int:
 
     Templates in the arguments are not rendered.
     """
-    from pyplay.cli.tools.module_files import run_module  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.single_module import run_module  # noqa: PLC0415  # --help needs none of it
 
     return run_module(params)
 
@@ -58,6 +58,6 @@ def pack(**params: Any) -> int:
     The packed module reads its arguments from standard input, or from a file named on its command line. The format is
     {"ANSIBLE_MODULE_ARGS": {"option": "value"}}.
     """
-    from pyplay.cli.tools.module_files import pack_module  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.single_module import pack_module  # noqa: PLC0415  # --help needs none of it
 
     return pack_module(params)

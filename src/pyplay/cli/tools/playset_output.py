@@ -17,7 +17,6 @@ from typing import TYPE_CHECKING, Any
 import click
 import yaml
 
-from pyplay.cli.playsets.project import Project, check_names
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.render.plan_text import PlanText, pluralize
 from pyplay.playset.documents import (
@@ -29,6 +28,7 @@ from pyplay.playset.documents import (
     unknown_changes_document,
 )
 from pyplay.playset.errors import summary
+from pyplay.playset.project import Project, check_names
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Phase

@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING
 
 import click
 
-from pyplay.cli.playsets.project import WATCHING, Project, check_names
 from pyplay.cli.playsets.rollout_view import rollout_rows
 from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.diagnostics.errors import AuthorError
@@ -27,6 +26,7 @@ from pyplay.playset.compare import Action
 from pyplay.playset.definition.model import EventKind
 from pyplay.playset.documents import reconcile_document
 from pyplay.playset.errors import PlaysetError, summary
+from pyplay.playset.project import WATCHING, Project, check_names
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import recover, refresh, remove

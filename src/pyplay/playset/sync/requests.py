@@ -9,21 +9,21 @@ import time
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.cli.playsets.showing import reconcile_all
-from pyplay.cli.playsets.syncing import exit_code
+from pyplay.cli.tools.playset_output import reconcile_all
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict, verdict
 from pyplay.playset.sync.events import events_between, playset_event
+from pyplay.playset.sync.syncer import exit_code
 from pyplay.playset.text import Line
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from pyplay.cli.playsets.project import Project
     from pyplay.playset.definition.model import Playset
+    from pyplay.playset.project import Project
     from pyplay.playset.rollout.state import Rollout
 
 _POLL_SECONDS = 0.3

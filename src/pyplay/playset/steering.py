@@ -10,13 +10,13 @@ import time
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.cli.playsets.project import Project, check_names
-from pyplay.cli.playsets.showing import reconcile_all
-from pyplay.cli.playsets.syncing import Syncer
+from pyplay.cli.tools.playset_output import reconcile_all
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.playset.compare import Action
+from pyplay.playset.project import Project, check_names
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import desire
+from pyplay.playset.sync.syncer import Syncer
 from pyplay.playset.text import Line, difference_line, join_names
 
 if TYPE_CHECKING:
