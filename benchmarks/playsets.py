@@ -11,9 +11,10 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
-from pyplay.playset.project import Project
+from pyplay.playset.project import PlaysetRequest, Project
 from pyplay.playset.rollout.schedule import schedule
 from pyplay.playset.rollout.state import Health, Phase
+from pyplay.run.request import Caller
 
 ENVIRONMENTS, REGIONS = ("dev", "test", "staging", "prod"), 500
 PLAYSET = """
@@ -59,7 +60,7 @@ def reconcile(title: str, project: Project) -> None:
 def main() -> None:
     write_project()
     command("first reconcile: the command `sync --dry-run`", "sync --dry-run -i hosts.ini")
-    with Project({"file": "playset.yml", "inventory": ("hosts.ini",)}) as project:
+    with Project(PlaysetRequest.of({"file": "playset.yml", "inventory": ("hosts.ini",)}), Caller()) as project:
         reconcile("first reconcile, stored: in a controller", project)
         synced = [
             replace(each, live=each.desired, synced_at=1, phase=Phase.HEALTHY, health=Health.HEALTHY)

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from playset_site import INVENTORY, numbered
 
-from pyplay.cli.playsets import steering
+from pyplay.playset import steering
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.schema import json_schema
 from pyplay.playset.errors import PlaysetError
@@ -214,8 +214,8 @@ def test_a_foreign_application_is_a_conflict_until_it_is_adopted(site):
     site.define(numbered(2, 3))
     for dry_run in (True, False):
         assert actions(site)["2"] == "conflict held"
-        with site.open(dry_run=dry_run) as project:
-            steering.adopt(project)
+        with site.open() as project:
+            steering.adopt(project, dry_run=dry_run)
     assert actions(site) == {"2": "none", "3": "none"}
     site.define(numbered(1, 2), name="old")
     assert actions(site) == {"1": "none", "2": "conflict held"}

@@ -15,8 +15,9 @@ import yaml
 from starts import PYPLAY, run_command
 from web import Server, serving
 
-from pyplay.playset.project import Project
+from pyplay.playset.project import PlaysetRequest, Project
 from pyplay.playset.values import for_display
+from pyplay.run.request import Caller
 
 TEMPLATE = {"name": "app-{{ n }}", "playbook": "app/site.yml", "hosts": "h1"}
 INVENTORY = f"""
@@ -73,7 +74,7 @@ class Site:
         self.write({"playset.yml": yaml.safe_dump({"playsets": [playset]}, sort_keys=False)})
 
     def open(self, **params):
-        return Project({"file": "playset.yml", "inventory": ("hosts.ini",), "app": (), **params})
+        return Project(PlaysetRequest.of({"file": "playset.yml", "inventory": ("hosts.ini",), **params}), Caller())
 
     def reconcile(self, **params):
         """Generate, render and compare in this process, and store the result."""

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 
 _DEPRECATED_KEY = "pyplay.deprecated"
+_HELP_NAMES = {"help_option_names": ["-h", "--help"]}
 EXCLUSIVE = (
     ("ask_pass", "connection_password_file"),
     ("ask_become_pass", "become_password_file"),
@@ -78,6 +79,10 @@ class Command(click.Command):
 
     _help: Option | None = None
 
+    def __init__(self, *arguments: Any, **attributes: Any) -> None:
+        super().__init__(*arguments, **attributes)
+        self.context_settings.update(_HELP_NAMES)
+
     def get_help_option(self, ctx: click.Context) -> Option | None:
         """Return the `--help` option.
 
@@ -107,6 +112,16 @@ class Command(click.Command):
                     ctx,
                 )
         return rest
+
+
+class Group(click.Group):
+    """A click group whose subcommands are `Command`s."""
+
+    command_class = Command
+
+    def __init__(self, *arguments: Any, **attributes: Any) -> None:
+        super().__init__(*arguments, **attributes)
+        self.context_settings.update(_HELP_NAMES)
 
 
 def running_program() -> Program:

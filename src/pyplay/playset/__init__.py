@@ -9,4 +9,10 @@ An *application* is a playbook with its hosts and variables. A playset goes thro
 
 The first three stages together are a *reconcile*. The state is kept in the ledger, pyplay's database of applied
 resources. `docs/guides/playsets.md` is the user's guide.
+
+- A *rollout* syncs the applications in steps. A *member* is the state of one application in the rollout.
+- A *soak* is the time for which a step must stay healthy before the next step starts.
+- A *sync window* is a weekly period in which syncs are allowed or forbidden.
+
+Every command opens a `project.Project`. `sync/syncer.py`, `preview.py` and `steering.py` do the commands' work.
 """

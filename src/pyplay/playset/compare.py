@@ -64,7 +64,7 @@ def compare(
     playset: Playset,
     rendered: Mapping[str, Spec],
     owned: Mapping[str, Spec],
-    foreign: Mapping[str, str],
+    other_owners: Mapping[str, str],
     empty: Sequence[int] = (),
 ) -> list[Difference]:
     """Return a difference for each application that is newly rendered or that the playset already owns.
@@ -73,15 +73,15 @@ def compare(
         playset: The playset, whose policy and limits apply.
         rendered: The new specs, by application name.
         owned: The specs of the applications that the playset has owned until now.
-        foreign: For each application name that is in use outside this playset, a description of who uses it.
+        other_owners: For each application name that is in use outside this playset, a description of who uses it.
         empty: The numbers of the generators that produced nothing, counted from 1.
     """
     differences: list[Difference] = []
     for name, spec in rendered.items():
         if name in owned:
             differences.append(_update(playset, name, owned[name], spec))
-        elif name in foreign:
-            held = f"it belongs to {foreign[name]}; use `pyplay playset adopt` to take it over"
+        elif name in other_owners:
+            held = f"it belongs to {other_owners[name]}; use `pyplay playset adopt` to take it over"
             differences.append(Difference(name, Action.CONFLICT, held=held, alarming=True))
         else:
             differences.append(Difference(name, Action.CREATE, spec))

@@ -1,6 +1,6 @@
 """Open a playset file, together with the settings, inventories, ledger and working directory that its commands need.
 
-The docstring of this package explains playsets, applications and rollouts.
+The docstring of `pyplay.playset` explains playsets, applications and rollouts.
 """
 
 from __future__ import annotations
@@ -15,8 +15,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 from urllib.parse import quote
 
-from pyplay.cli import options as o
-from pyplay.cli.playsets.options import SECRET_FILES, values_of
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.export import InventoryView
@@ -43,19 +41,24 @@ from pyplay.playset.templates import Templates
 from pyplay.playset.text import Line, event_line
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
+from pyplay.run.request import RunRequest
 from pyplay.source import inputs
+from pyplay.source.diagnostic_text import escape
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, Trusted
+from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
 from pyplay.startup.portable import path_of_descriptor
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.inventory.model import Inventory
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.endpoints import Endpoint
     from pyplay.playset.sync.events import Event
+    from pyplay.run.request import Caller
+    from pyplay.source.shapes import JsonValue
 
 WATCHING = "playset sync --watch"
 """The operation in the lock of a controller that takes requests from `sync --app`."""
@@ -66,6 +69,33 @@ _DEFERRED_ERROR_CODES = ("unknown-module", "missing-", "unknown-filter", "unknow
 The missing module, plugin or file may be among the application's files, which are not available yet.
 """
 
+_SECRET_FILES = ("vault_id", "vault_password_file", "private_key", "connection_password_file", "become_password_file")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PlaysetRequest:
+    """The options that the playset commands share. Each but `run` is the command line's option of that name."""
+
+    file: str
+    run: RunRequest
+    playset: Sequence[str] = ()
+    app: Sequence[str] = ()
+    ignore_windows: bool = False
+    as_json: bool = False
+
+    @classmethod
+    def of(cls, options: Mapping[str, Any]) -> PlaysetRequest:
+        """Return the request among the `options` of a command."""
+        run = RunRequest.of({**options, "playbook_dir": str(Path(options["file"]).absolute().parent)})
+        return cls(run=run, **{name: options[name] for name in options.keys() & cls.__annotations__.keys()})
+
+    def values_of(self, *names: str) -> Iterator[tuple[str, str]]:
+        """Yield an (`--option`, value) pair for each value that was given for the options `names` of `run`."""
+        for name in names:
+            given = getattr(self.run, name) or ()
+            for value in [given] if isinstance(given, str | int) else given:
+                yield f"--{name.replace('_', '-')}", str(value)
+
 
 class Project:
     """The playsets that a command's options select from one file. Any method may raise AuthorError.
@@ -74,14 +104,13 @@ class Project:
     `name` identifies this project (see `pyplay.ledger.projects`).
     """
 
-    def __init__(self, params: Mapping[str, Any], *, adopts: bool = False) -> None:
-        for option, value in values_of(params, *SECRET_FILES):
+    def __init__(self, request: PlaysetRequest, caller: Caller, *, adopts: bool = False) -> None:
+        for option, value in request.values_of(*_SECRET_FILES):
             if value.rpartition("@")[2] in ("prompt", "-"):
                 message = f"{option} cannot prompt for a password, because each application runs in its own process"
                 raise OptionsError.of("playset-option", message, help="use a password file or script")
-        self.params, self.path = params, Path(params["file"]).absolute()
-        request = o.request({**params, "playbook_dir": str(self.path.parent)})
-        self.context, self.console = open_quietly(request, o.caller(params))
+        self.request, self.path = request, Path(request.file).absolute()
+        self.context, self.console = open_quietly(request.run, caller)
         self.playsets = self._read_playsets()
         self.name = project_name(project_root(self.path.parent.resolve()))
         with ExitStack() as on_error:
@@ -118,16 +147,16 @@ class Project:
     def _read_playsets(self) -> list[Playset]:
         """Parse and check the playset file, and return the selected playsets."""
         try:
-            path = inputs.named_by_user(str(self.params["file"]))
+            path = inputs.named_by_user(self.request.file)
             document = load_playset_file(path, self.context.vault, self.context.warn)
         except PlaybookError as error:
             raise PlaysetError(error.diagnostics) from error
-        playsets, names = parse_playsets(document, self.params["file"]), self.params.get("playset")
+        playsets, names = parse_playsets(document, self.request.file), self.request.playset
         for raw_playset in document["playsets"]:
             for tasks in filter(None, (raw_playset.get("health", {}).get("tasks"), raw_playset.get("on_delete"))):
                 self._check_tasks(tasks)
-        check_names("playset", names or (), [playset.name for playset in playsets])
-        if self.params.get("ignore_windows"):
+        check_names("playset", names, [playset.name for playset in playsets])
+        if self.request.ignore_windows:
             playsets = [replace(playset, windows=()) for playset in playsets]
         return [playset for playset in playsets if not names or playset.name in names]
 
@@ -144,7 +173,7 @@ class Project:
             if ignore_ledger:
                 reconciled = reconcile(playset, context, snapshots, Rollout(), lambda _: {})
             else:
-                reconciled = reconcile(playset, context, snapshots, store.read(), store.foreign)
+                reconciled = reconcile(playset, context, snapshots, store.read(), store.other_owners)
             self._warn_of_clashes(reconciled, context, snapshots)
         except PlaysetError as error:
             raise error.masked(self.context.secrets.mask) from None
@@ -152,6 +181,21 @@ class Project:
             hint = f"check the paths in the playset, and the free space and permissions of {self.directory}"
             raise PlaysetError.of("playset-state", f"{playset.name}: {error!s:.300}", help=hint) from error
         return reconciled
+
+    def reconcile_all(self, *, ignore_ledger: bool = False) -> list[Reconciled]:
+        """Reconcile all playsets without storing anything, and check the names of `--app`."""
+        results = [self.reconcile(playset, ignore_ledger=ignore_ledger) for playset in self.playsets]
+        names = {difference.name for result in results for difference in result.differences}
+        check_names("application", self.request.app, names)
+        return results
+
+    def read_rollouts(self) -> dict[str, Rollout]:
+        """Return the stored rollout of each playset, and check the names of `--app`."""
+        rollouts = {name: store.read() for name, store in self.stores.items()}
+        check_names(
+            "application", self.request.app, {name for rollout in rollouts.values() for name in rollout.members}
+        )
+        return rollouts
 
     def _warn_of_clashes(self, reconciled: Reconciled, context: Context, snapshots: Snapshots) -> None:
         @cache
@@ -182,7 +226,7 @@ class Project:
             directory=self._private_directory,
             snapshots=lambda playset: self._snapshots(playset, self._repositories()),
             inventory=self._inventory_sources,
-            options=[f"{option}={value}" for option, value in values_of(self.params, *SECRET_FILES, "user", "forks")],
+            options=[f"{option}={value}" for option, value in self.request.values_of(*_SECRET_FILES, "user", "forks")],
             search_paths=self._search_paths,
             warn=self.context.warn,
         )
@@ -200,7 +244,7 @@ class Project:
 
     def print_event(self, event: Event) -> None:
         """Print an event as JSON, or as text unless it is routine."""
-        if self.params.get("as_json"):
+        if self.request.as_json:
             self.print_json(event.document())
         elif not event.is_routine:
             self.print_lines([event_line(event)])
@@ -212,10 +256,15 @@ class Project:
             output.line(printable(self.context.secrets.mask(text)).replace("\n", "\\n"), colour)
         sys.stdout.flush()
 
-    def print_json(self, document: Any) -> None:
+    def print_json(self, document: JsonValue) -> None:
         """Print a document as one line of JSON."""
         self.console.output.line(self.context.secrets.mask(json.dumps(document)))
         sys.stdout.flush()
+
+    def print_warning(self, text: str) -> None:
+        """Print text to standard error, with control characters escaped."""
+        self.console.erase_view()
+        sys.stderr.write(f"{escape(text)}\n")
 
     def _check_tasks(self, tasks: SourceList) -> None:
         """Parse `tasks` as if they were in a play, and raise PlaysetError for their errors."""
@@ -270,7 +319,7 @@ class Project:
         Snapshots exclude the playset file, inventories, secrets, the ledger and pyplay's own output files.
         """
         settings = self.context.settings
-        secrets = [value for _, value in values_of(self.params, *SECRET_FILES)] + list(settings.vault_identity_list)
+        secrets = [value for _, value in self.request.values_of(*_SECRET_FILES)] + list(settings.vault_identity_list)
         files = [
             *(self.path, *self._inventory_sources(()), *map(path_of_descriptor, (1, 2)), settings.log_path),
             *(*secrets, *(secret.partition("@")[2] for secret in secrets), os.environ.get("PYPLAY_KEY_FILE")),

@@ -67,11 +67,11 @@ def reconcile(
     context: Context,
     snapshots: Snapshots,
     rollout: Rollout,
-    foreign: Callable[[Collection[str]], Mapping[str, str]],
+    other_owners: Callable[[Collection[str]], Mapping[str, str]],
 ) -> Reconciled:
     """Run the stages generate, render and compare. Raises AuthorError, prefixed with the failing stage.
 
-    `foreign(names)` finds the application names that are in use outside this playset, and says who uses each.
+    `other_owners(names)` finds the application names that are in use outside this playset, and says who uses each.
     """
     try:
         generated = [generate(generator, context) for generator in playset.generators]
@@ -85,7 +85,7 @@ def reconcile(
         if playset.drop_without_hosts:
             specs = _with_hosts(specs, context)
             empty = empty or ([] if specs else [1])
-        others = foreign(specs.keys() - previous.keys())
+        others = other_owners(specs.keys() - previous.keys())
         renames = _find_renames(playset, context, previous, {n: s for n, s in specs.items() if n not in others})
         postponed = [
             Difference(new, Action.RENAME, held=f"{old} is busy; sync again", alarming=True, old_name=old)
@@ -196,8 +196,8 @@ def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
         # Suspect a misspelt label if an application is in no step, or is in a later step that tests fewer labels.
         for other, name in examples.items():
             if other is None or (other > index and step.match.listed_keys - playset.steps[other].match.listed_keys):
-                fate = "matches no step" if other is None else f"falls through to step {other + 1}"
-                message = f"step {index + 1} matches no application, and {name} {fate}"
+                consequence = "matches no step" if other is None else f"falls through to step {other + 1}"
+                message = f"step {index + 1} matches no application, and {name} {consequence}"
                 hint = (
                     f"correct `match`, or set `allow_empty: true` on the step; the labels are {specs[name]['labels']}"
                 )

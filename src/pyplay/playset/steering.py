@@ -1,6 +1,6 @@
 """Operator commands: adopt and delete applications, and control a rollout.
 
-The docstring of this package explains the terms, such as rollout, member and soak.
+The docstring of `pyplay.playset` explains the terms, such as rollout, member and soak.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ import time
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.cli.tools.playset_output import reconcile_all
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.playset.compare import Action
 from pyplay.playset.project import Project, check_names
@@ -27,16 +26,16 @@ if TYPE_CHECKING:
 _DRY_RUN = Line("Dry run: nothing was changed.")
 
 
-def adopt(project: Project) -> int:
+def adopt(project: Project, *, dry_run: bool) -> int:
     """Take over the generated applications that the ledger lists under another playset or a plain playbook.
 
     If another project has a playset of the same name, take over that playset, too.
     """
-    selected_names, dry_run = project.params["app"], project.params["dry_run"]
-    for result in reconcile_all(project):
+    selected_names = project.request.app
+    for result in project.reconcile_all():
         playset, store = result.playset, project.stores[result.playset.name]
         conflicts = [difference.name for difference in result.differences if difference.action is Action.CONFLICT]
-        owners = store.foreign([name for name in conflicts if not selected_names or name in selected_names])
+        owners = store.other_owners([name for name in conflicts if not selected_names or name in selected_names])
         other_project = store.other_project(project.name)
         if not dry_run:
             store.record_project(project.name)
@@ -53,54 +52,52 @@ def adopt(project: Project) -> int:
     return 0
 
 
-def delete(project: Project) -> int:
+def delete(project: Project, *, cascade: bool | None, dry_run: bool, auto_approve: bool) -> int:
     """Remove all applications of the playsets, or only those that `--app` names.
 
     If resources would be destroyed, ask for confirmation first.
     """
-    params = project.params
+    request = project.request
     actions = {
-        name: Action.DESTROY if playset.destroys(cascade=params["cascade"]) else Action.FORGET
+        name: Action.DESTROY if playset.destroys(cascade=cascade) else Action.FORGET
         for playset in project.playsets
         for name in project.stores[playset.name].read().members
     }
-    check_names("application", params["app"], actions)
-    actions = {name: action for name, action in actions.items() if not params["app"] or name in params["app"]}
+    check_names("application", request.app, actions)
+    actions = {name: action for name, action in actions.items() if not request.app or name in request.app}
     project.print_lines(difference_line(name, action) for name, action in actions.items())
-    if params["dry_run"]:
+    if dry_run:
         project.print_lines([_DRY_RUN])
         return 0
-    if Action.DESTROY in actions.values() and not params["auto_approve"]:
+    if Action.DESTROY in actions.values() and not auto_approve:
         if not sys.stdin.isatty():
             raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help="add --auto-approve")
         answer = project.console.terminal.ask("Destroy these? Type 'yes' to confirm: ", echo=True)
         if (answer or "").strip() != "yes":
             project.print_lines([Line("Nothing was deleted.")])
             return 1
-    return Syncer(project, actions).delete(cascade=params["cascade"])
+    return Syncer(project, actions).delete(cascade=cascade)
 
 
-def give_order(project: Project, verb: str) -> int:
+def give_order(project: Project, verb: str, *, prune: bool, dry_run: bool) -> int:
     """Record a rollout command such as `pause` in the ledger. `verb` is the name of a method of `Order`.
 
     If a playset controller is running, it acts on the command within a second.
     """
-    names: tuple[str, ...] = project.params.get("app", ())
-    before = {name: store.read() for name, store in project.stores.items()}
-    check_names("application", names, {name for rollout in before.values() for name in rollout.members})
+    names, before = project.request.app, project.read_rollouts()
     playsets = [
         playset for playset in project.playsets if not names or before[playset.name].members.keys() & set(names)
     ]
-    if len(playsets) > 1 and not names and not project.params["playset"]:
+    if len(playsets) > 1 and not names and not project.request.playset:
         raise OptionsError.of(
             "playset-option", "the file has several playsets", help=f"choose one: --playset {playsets[0].name}"
         )
     for playset in playsets:
-        order = getattr(Order(playset, time.time(), names, project.params.get("prune", False)), verb)
+        order = getattr(Order(playset, time.time(), names, prune), verb)
         old = before[playset.name]
-        new = order(old) if project.params["dry_run"] else project.stores[playset.name].change(order)
+        new = order(old) if dry_run else project.stores[playset.name].change(order)
         project.print_lines(Line(f"{playset.name}: {effect}") for effect in _describe_effects(old, new))
-        if project.params["dry_run"]:
+        if dry_run:
             project.print_lines([_DRY_RUN])
         elif verb not in ("pause", "abort") and not project.controller_of(playset):
             project.print_lines([Line("No controller is running: run `pyplay playset sync` for this to take effect.")])

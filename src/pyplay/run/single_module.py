@@ -6,7 +6,6 @@ import asyncio
 import json
 import os
 import shlex
-import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
@@ -26,65 +25,56 @@ from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.config.settings import Settings
+    from pyplay.run.request import RunRequest
     from pyplay.shipping.build import BuiltModule
+    from pyplay.source.shapes import ModuleOptions, Result
 
-FAILED = 2
 _SHEBANG = b"#!/usr/bin/env python3\n"
 _LOCALHOST = "localhost"
 
 
-def run_module(params: Mapping[str, Any]) -> int:
-    """Run the module on this machine and print its result. Return 2 if it failed, otherwise 0. Raises AuthorError."""
-    settings = _settings()
-    module = find_module(params, settings)
-    args = read_arguments(module.name, params["words"])
+def run_module(name: str, request: RunRequest, interpreter: str | None) -> Result:
+    """Run the module `name` on this machine with the request's `module_args`. Raises AuthorError."""
+    settings = load_settings(os.environ, str(Path.cwd()))
+    module = _find_module(name, request, settings)
+    args = _read_arguments(module.name, request.module_args)
     internal = {
-        "_ansible_check_mode": params["check"],
-        "_ansible_diff": params["diff"],
-        "_ansible_verbosity": params["verbose"],
+        "_ansible_check_mode": request.check,
+        "_ansible_diff": request.diff,
+        "_ansible_verbosity": request.verbose,
         "_ansible_module_name": module.name,
         "_ansible_version": settings.compatible_version,
         "_ansible_no_log": False,
     }
-    result = asyncio.run(_call(module, {**args, **internal}, params["interpreter"]))
-    sys.stdout.write(json.dumps(result, indent=4, ensure_ascii=False) + "\n")
-    return FAILED if result.get("failed") else 0
+    return asyncio.run(_call(module, {**args, **internal}, interpreter))
 
 
-def pack_module(params: Mapping[str, Any]) -> int:
-    """Write the module as an executable zip file, print its path, and return 0. Raises AuthorError."""
-    module = find_module(params, _settings())
+def pack_module(name: str, request: RunRequest, output: str | None) -> Path:
+    """Write the module `name` as an executable zip file, and return its path. Raises AuthorError."""
+    module = _find_module(name, request, load_settings(os.environ, str(Path.cwd())))
     if module.style not in ("pyplay", "python"):
         message = f"'{module.name}' is not a Python module, so there is nothing to pack"
         raise OptionsError.of("no-pack", message, help=f"copy {module.main.path}")
-    path = Path(params["output"] or f"{module.name.rpartition('.')[2]}.pyz")
+    path = Path(output or f"{module.name.rpartition('.')[2]}.pyz")
     try:
         path.write_bytes(_SHEBANG + module.zip_bytes)
         path.chmod(0o755)
     except OSError as error:
         message = f"cannot write {path}: {error.strerror}"
         raise OptionsError.of("no-pack", message, help="choose another file with -o") from error
-    sys.stdout.write(f"{path}\n")
-    return 0
+    return path
 
 
-def _settings() -> Settings:
-    return load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
-
-
-def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
+def _find_module(name: str, request: RunRequest, settings: Settings) -> BuiltModule:
     """Find and build the module that the command line names. Raises AuthorError.
 
     The argument is either a path, or a name that is searched for as in a task.
     """
-    directory = Path(params["playbook_dir"] or settings.playbook_dir or ".").expanduser().absolute()
-    module_path = [part for path in params["module_path"] for part in path.split(os.pathsep)]
+    directory = Path(request.playbook_dir or settings.playbook_dir or ".").expanduser().absolute()
+    module_path = [part for path in request.module_path for part in path.split(os.pathsep)]
     collections = Collections.of(settings, [str(directory)])
     search = ModuleSearch(settings, [str(directory)], module_path=module_path, collections=collections)
-    name: str = params["module"]
     is_path = "/" in name or (name.endswith(".py") and Path(name).is_file())
     roles = sorted(str(role) for role in directory.glob("roles/*") if (role / "library").is_dir())
     try:
@@ -107,7 +97,7 @@ def _controller_only_error(name: str) -> OptionsError:
     )
 
 
-def read_arguments(name: str, text: str) -> dict[str, Any]:
+def _read_arguments(name: str, text: str) -> dict[str, Any]:
     """Parse `text` as the arguments of module `name`. Raises AuthorError."""
     if text.startswith("@"):
         try:
@@ -137,7 +127,7 @@ def _json_arguments(text: str) -> dict[str, Any]:
     return cast("dict[str, Any]", wrapped) if isinstance(wrapped, dict) else inner
 
 
-async def _call(module: BuiltModule, args: Mapping[str, Any], interpreter: str | None) -> dict[str, Any]:
+async def _call(module: BuiltModule, args: ModuleOptions, interpreter: str | None) -> Result:
     """Run the module on this machine, as a task with `connection: local` would. Raises PyplayError.
 
     It runs in a Runner, the helper process that executes modules on a host.

@@ -47,7 +47,7 @@ ADHOC = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(ADHOC, o.INVENTORY, o.RUN, o.CONNECTION, o.BECOME, o.VAULT, o.LIVE, o.COMMON)
 @version_option
 @click.argument("pattern", metavar="PATTERN")

@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from pyplay.config.plugin_settings import PluginOption
     from pyplay.config.settings import Settings
 
-HELP = {"help_option_names": ["-h", "--help"]}
 KINDS = (
     *("all", "base", "become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup"),
     *("netconf", "shell", "vars", "action"),
@@ -62,14 +61,14 @@ DISABLED = o.option("--disabled", is_flag=True, help="Comment out every setting.
 PLUGINS = click.argument("plugins", nargs=-1, metavar="[PLUGIN]...")
 
 
-@click.group(context_settings=HELP)
+@click.group(cls=o.Group)
 @o.shared(o.COMMON)
 @version_option
 def command(**_params: Any) -> None:
     """Show the available settings, their values and where they were set."""
 
 
-@command.command("list", cls=o.Command, context_settings=HELP)
+@command.command("list")
 @o.shared(SOURCE_OPTIONS, (LIST,), o.COMMON)
 @PLUGINS
 def list_settings(**params: Any) -> int:
@@ -79,7 +78,7 @@ def list_settings(**params: Any) -> int:
     return _print_data(describe_settings(params["kind"], _plugins(params)), params["form"])
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(SOURCE_OPTIONS, (DUMP, CHANGED), o.COMMON)
 @PLUGINS
 def dump(**params: Any) -> int:
@@ -104,7 +103,7 @@ def dump(**params: Any) -> int:
     return _print_data(entries, params["form"])
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(SOURCE_OPTIONS, o.COMMON)
 @PLUGINS
 def view(**params: Any) -> int:
@@ -116,7 +115,7 @@ def view(**params: Any) -> int:
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(SOURCE_OPTIONS, (INIT, DISABLED), o.COMMON)
 @PLUGINS
 def init(**params: Any) -> int:
@@ -127,7 +126,7 @@ def init(**params: Any) -> int:
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(SOURCE_OPTIONS, (VALIDATE,), o.COMMON)
 @PLUGINS
 def validate(**params: Any) -> int:

@@ -17,7 +17,7 @@ _CONSOLE = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(o.INVENTORY, _CONSOLE, o.RUN, o.LIVE, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 @version_option
 @click.argument("pattern", default="all", metavar="[PATTERN]")

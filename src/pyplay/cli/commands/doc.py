@@ -55,7 +55,7 @@ UNSUPPORTED_OPTIONS = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(OUTPUT_OPTIONS, PATH_OPTIONS, UNSUPPORTED_OPTIONS, o.COMMON)
 @version_option
 @click.argument("names", nargs=-1, metavar="[NAME]...")

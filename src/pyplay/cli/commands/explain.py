@@ -15,7 +15,7 @@ _EXPLAIN = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(o.INVENTORY_SOURCES, o.PROJECT, _EXPLAIN, o.VAULT)
 @click.argument("host", metavar="HOST")
 @click.argument("variable", metavar="VARIABLE")

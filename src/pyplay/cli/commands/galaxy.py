@@ -18,7 +18,7 @@ import yaml
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_options import current_environment, print_warning
+from pyplay.cli.tools.install_options import current_environment, print_line, print_warning
 from pyplay.content import installed
 from pyplay.content.collections import CollectionSelector
 from pyplay.content.context import FetchContext, InstallOptions
@@ -31,7 +31,6 @@ from pyplay.content.pack import pack_collection
 from pyplay.content.requirements import parse_collection, parse_role, read_requirements, validate_requirement
 from pyplay.content.signatures import SignatureOptions, verify_signatures
 from pyplay.content.skeleton import ROLE_TYPES, new_collection, new_role
-from pyplay.source.diagnostic_text import escape
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -40,7 +39,6 @@ if TYPE_CHECKING:
     from pyplay.content.environment import InstallEnvironment
     from pyplay.content.lock import LockEntry
 
-HELP = {"help_option_names": ["-h", "--help"]}
 _SERVER = (
     o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server."),
     o.option("--token", "--api-key", metavar="TOKEN", default="", help="The token for this server."),
@@ -93,7 +91,7 @@ _UNSUPPORTED: dict[str, dict[str, str]] = {
 }
 
 
-class _ContentGroup(click.Group):
+class _ContentGroup(o.Group):
     """The command group for roles or collections. It suggests alternatives for unsupported subcommands."""
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
@@ -104,7 +102,7 @@ class _ContentGroup(click.Group):
         return super().get_command(ctx, cmd_name)
 
 
-class _Group(click.Group):
+class _Group(o.Group):
     """The top-level command.
 
     The word `role` may be left out before a role subcommand. `install` is the exception: without `role`, it installs
@@ -118,11 +116,7 @@ class _Group(click.Group):
         return super().parse_args(ctx, args)
 
 
-def _print_line(line: str) -> None:
-    click.echo(escape(line))
-
-
-@click.group(cls=_Group, context_settings=HELP)
+@click.group(cls=_Group)
 @version_option
 @o.shared(o.COMMON)
 def command(**_flags: Any) -> None:
@@ -132,19 +126,19 @@ def command(**_flags: Any) -> None:
     """
 
 
-@command.group(cls=_ContentGroup, context_settings=HELP)
+@command.group(cls=_ContentGroup)
 @o.shared(o.COMMON)
 def collection(**_flags: Any) -> None:
     """Manage collections."""
 
 
-@command.group(cls=_ContentGroup, context_settings=HELP)
+@command.group(cls=_ContentGroup)
 @o.shared(o.COMMON)
 def role(**_flags: Any) -> None:
     """Manage roles; the word `role` may be left out."""
 
 
-@command.command("install", cls=o.Command, context_settings=HELP, hidden=True)
+@command.command("install", hidden=True)
 @_ROLES_PATH
 @_ROLE_FILE
 @o.option("-g", "--keep-scm-meta", is_flag=True, help="Not supported: git metadata is never installed.")
@@ -157,11 +151,11 @@ def install_both(names: tuple[str, ...], **flags: Any) -> int:
     if not flags["path"]:
         selected = requirements
     elif len(selected) < len(requirements):
-        _print_line("the file's collections are skipped, because -p names a roles directory")
+        print_line("the file's collections are skipped, because -p names a roles directory")
     return _install(selected, flags)
 
 
-@role.command("install", cls=o.Command, context_settings=HELP)
+@role.command("install")
 @_ROLES_PATH
 @_ROLE_FILE
 @o.option("-g", "--keep-scm-meta", is_flag=True, help="Not supported: git metadata is never installed.")
@@ -173,7 +167,7 @@ def install_roles(names: tuple[str, ...], **flags: Any) -> int:
     return _install([requirement for requirement in requirements if requirement.kind is ContentKind.ROLE], flags)
 
 
-@collection.command("install", cls=o.Command, context_settings=HELP)
+@collection.command("install")
 @_PATH
 @_REQUIREMENTS
 @o.option("--pre", is_flag=True, help="Include pre-releases.")
@@ -223,17 +217,17 @@ def _install(requirements: Sequence[Requirement], flags: Mapping[str, Any]) -> i
         try:
             installer.install([requirement], {})
         except ContentError as error:
-            _print_line(f"[WARNING]: {requirement.shown} was not installed: {error}")
+            print_line(f"[WARNING]: {requirement.shown} was not installed: {error}")
     return 0
 
 
 def _report_installed(locked: LockEntry, target: Path) -> None:
     """Report an installation in the format that tools such as ansible-lint and Molecule parse."""
     if locked.kind is ContentKind.COLLECTION:
-        _print_line(f"Installing '{locked.name}:{locked.version}' to '{target}'")
-        _print_line(f"{locked.name}:{locked.version} was installed successfully")
+        print_line(f"Installing '{locked.name}:{locked.version}' to '{target}'")
+        print_line(f"{locked.name}:{locked.version} was installed successfully")
     else:
-        _print_line(f"- {locked.name} ({locked.version}) was installed successfully")
+        print_line(f"- {locked.name} ({locked.version}) was installed successfully")
 
 
 def _environment(flags: Mapping[str, Any]) -> InstallEnvironment:
@@ -257,14 +251,14 @@ def _fetch_context(environment: InstallEnvironment, flags: Mapping[str, Any], *,
         pre=flags.get("pre", False), offline=offline, keys=_signature_options(environment, flags),
     )  # fmt: skip
     return FetchContext(
-        environment.sources(flags.get("server"), offline=offline, print_line=_print_line),
+        environment.sources(flags.get("server"), offline=offline, print_line=print_line),
         environment.web(),
         options,
-        make_download_reporter(_print_line, environment.settings),
+        make_download_reporter(print_line, environment.settings),
     )
 
 
-@collection.command("download", cls=o.Command, context_settings=HELP)
+@collection.command("download")
 @o.option("-p", "--download-path", "path", metavar="DIR", default="./collections", help="Directory for the archives.")
 @_REQUIREMENTS
 @o.option("--pre", is_flag=True, help="Include pre-releases.")
@@ -286,7 +280,7 @@ def download(names: tuple[str, ...], **flags: Any) -> int:
             if staged.archive is not None:
                 shutil.copyfile(staged.archive, target / archive)
             lines.append({"name": archive, "version": locked.version})
-            _print_line(f"Collection '{locked.name}:{locked.version}' was downloaded successfully")
+            print_line(f"Collection '{locked.name}:{locked.version}' was downloaded successfully")
     (target / "requirements.yml").write_text(_dump_yaml({"collections": lines}), encoding="utf-8")
     return 0
 
@@ -296,7 +290,7 @@ def _dump_yaml(data: Any) -> str:
     return str(dump(data, sort_keys=False))
 
 
-@collection.command("list", cls=o.Command, context_settings=HELP)
+@collection.command("list")
 @_PATH
 @_FORMAT
 @o.shared(_UNUSED_SERVER, o.COMMON)
@@ -313,12 +307,12 @@ def list_collections(name: str | None, path: str | None, form: str, **_flags: An
             )
     table = {root: {key: {"version": value} for key, value in rows.items()} for root, rows in by_root.items()}
     if form == "json":
-        _print_line(json.dumps(table))
+        print_line(json.dumps(table))
     elif form == "yaml":
-        _print_line(_dump_yaml(table).rstrip("\n"))
+        print_line(_dump_yaml(table).rstrip("\n"))
     else:
         for root, rows in by_root.items():
-            _print_line(_format_table(root, rows))
+            print_line(_format_table(root, rows))
     if name and not by_root:
         raise ContentError.of(
             "not-installed", f"the collection {name} is not installed", help="use -p to search another directory"
@@ -334,7 +328,7 @@ def _format_table(root: str, rows: Mapping[str, str]) -> str:
     return "\n".join((f"\n# {root}", head, *lines))
 
 
-@role.command("list", cls=o.Command, context_settings=HELP)
+@role.command("list")
 @_ROLES_PATH
 @o.shared(_UNUSED_SERVER, o.COMMON)
 @click.argument("name", required=False)
@@ -344,15 +338,15 @@ def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
     for present in installed.roles(current_environment().roles(path)):
         if name in {None, present.name}:
             if present.root != last_root:
-                _print_line(f"# {present.root}")
+                print_line(f"# {present.root}")
                 last_root = present.root
-            _print_line(f"- {present.name}, {present.version or '(unknown version)'}")
+            print_line(f"- {present.name}, {present.version or '(unknown version)'}")
     if name and last_root is None:
-        _print_line(f"- the role {name} was not found")
+        print_line(f"- the role {name} was not found")
     return 0
 
 
-@role.command("info", cls=o.Command, context_settings=HELP)
+@role.command("info")
 @_ROLES_PATH
 @o.option("--offline", is_flag=True, help=_NO_SERVER)
 @o.shared(_UNUSED_SERVER, o.COMMON)
@@ -361,11 +355,11 @@ def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> in
     """Show the version and location of installed roles."""
     for name in names:
         present = installed.find(name, ContentKind.ROLE, current_environment().roles(path))
-        _print_line(f"Role: {present.name}\n  version: {present.version or 'unknown'}\n  path: {present.path}")
+        print_line(f"Role: {present.name}\n  version: {present.version or 'unknown'}\n  path: {present.path}")
     return 0
 
 
-@role.command("remove", cls=o.Command, context_settings=HELP)
+@role.command("remove")
 @_ROLES_PATH
 @o.shared(_UNUSED_SERVER, o.COMMON)
 @_NAMES
@@ -375,13 +369,13 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
     for name in names:
         if any(role.name == name for role in installed.roles(roots)):
             installed.remove(installed.find(name, ContentKind.ROLE, roots))
-            _print_line(f"- successfully removed {name}")
+            print_line(f"- successfully removed {name}")
         else:
-            _print_line(f"- {name} is not installed, skipping.")
+            print_line(f"- {name} is not installed, skipping.")
     return 0
 
 
-@collection.command("verify", cls=o.Command, context_settings=HELP)
+@collection.command("verify")
 @_PATH
 @_REQUIREMENTS
 @o.option("-i", "--ignore-errors", is_flag=True, help="Continue after a failure.")
@@ -400,9 +394,9 @@ def verify(names: tuple[str, ...], **flags: Any) -> int:
                 raise
             problems = [str(error)]
         for problem in problems:
-            _print_line(f"{requirement.shown}: {problem}")
+            print_line(f"{requirement.shown}: {problem}")
         if not problems:
-            _print_line(f"Successfully verified that checksums for '{requirement.shown}' match its manifest.")
+            print_line(f"Successfully verified that checksums for '{requirement.shown}' match its manifest.")
         code = 1 if problems and not flags["ignore_errors"] else code
     return code
 
@@ -423,7 +417,7 @@ def _find_problems(requirement: Requirement, environment: InstallEnvironment, fl
         return installed.differences(installed_copy, served.directory)
 
 
-@collection.command("build", cls=o.Command, context_settings=HELP)
+@collection.command("build")
 @o.option("--output-path", metavar="DIR", default=".", help="Directory for the archive.")
 @o.option("-f", "--force", is_flag=True, help="Replace an existing archive.")
 @o.shared(_UNUSED_SERVER, o.COMMON)
@@ -433,7 +427,7 @@ def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_fla
     for directory in directories or (".",):
         root = Path(directory).absolute()
         archive = pack_collection(root, Path(output_path).absolute(), force=force)
-        _print_line(f"Created collection for {read_collection(root).name} at {archive}")
+        print_line(f"Created collection for {read_collection(root).name} at {archive}")
     return 0
 
 
@@ -446,12 +440,12 @@ def _make_init_command(make: Callable[..., Path], kind: str, *options: Any) -> C
     def init(name: str, *, init_path: str, force: bool, **flags: Any) -> int:
         variant = {"role_type": flags["role_type"]} if "role_type" in flags else {}
         directory = make(name, Path(init_path).expanduser().absolute(), force=force, **variant)
-        _print_line(f"- {kind} {name} was created in {directory}")
+        print_line(f"- {kind} {name} was created in {directory}")
         return 0
 
     init.__doc__ = f"Create the skeleton of a new {kind.lower()}."
     return init
 
 
-collection.command("init", cls=o.Command, context_settings=HELP)(_make_init_command(new_collection, "Collection"))
-role.command("init", cls=o.Command, context_settings=HELP)(_make_init_command(new_role, "Role", _ROLE_TYPE))
+collection.command("init")(_make_init_command(new_collection, "Collection"))
+role.command("init")(_make_init_command(new_role, "Role", _ROLE_TYPE))

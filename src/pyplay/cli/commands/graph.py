@@ -22,7 +22,7 @@ GRAPH_OPTIONS = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(GRAPH_OPTIONS, o.INVENTORY, TAGS, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:

@@ -61,7 +61,7 @@ If a variable is set in several places, the last one in this list wins:
 """Short pages on topics that concern several commands."""
 
 
-@click.command(cls=Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=Command)
 @option("--man", is_flag=True, help="Write a man page (roff): pyplay help --man > pyplay.1")
 @click.argument("topic", required=False, metavar="[COMMAND|TOPIC]")
 def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # called by click

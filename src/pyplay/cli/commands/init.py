@@ -12,7 +12,7 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(o.COMMON)
 @version_option
 @click.argument("directory", metavar="DIRECTORY")

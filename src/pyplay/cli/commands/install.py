@@ -13,7 +13,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_options import LOCK_OPTIONS, RequirementSet, current_environment, read_sets
+from pyplay.cli.tools.install_options import LOCK_OPTIONS, current_environment, print_error, print_line, read_sets
 from pyplay.content import installed
 from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.install import Installer
@@ -25,20 +25,19 @@ from pyplay.content.network.watcher import DownloadReporter
 from pyplay.content.outdated import Update, UpdateFinder, provider_updates
 from pyplay.content.ownership import check_removable
 from pyplay.content.pack import pack_collection
+from pyplay.content.requirement_sets import RequirementSet
 from pyplay.content.requirements import parse_collection, parse_role, validate_requirement
-from pyplay.source.diagnostic_text import escape
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-HELP = {"help_option_names": ["-h", "--help"]}
 DEFAULT_SUBCOMMAND = "add"
 _ROLE = o.option("--role", is_flag=True, help="Treat the names as roles.")
 _PATH = o.option("-p", "--path", metavar="DIR", help="Use DIR instead of the configured paths.")
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
 
 
-class Group(click.Group):
+class Group(o.Group):
     """A command group with a default subcommand: `pyplay install NAME` means `pyplay install add NAME`."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -48,15 +47,7 @@ class Group(click.Group):
         return super().parse_args(ctx, args)
 
 
-def _print_line(line: str) -> None:
-    click.echo(escape(line))
-
-
-def _print_error(line: str) -> None:
-    click.echo(escape(line), err=True)
-
-
-@click.group(cls=Group, context_settings=HELP)
+@click.group(cls=Group)
 @version_option
 def command() -> None:
     """Install roles and collections: `pyplay install NAME…` or `pyplay install -r requirements.yml`.
@@ -65,7 +56,7 @@ def command() -> None:
     """
 
 
-@command.command(DEFAULT_SUBCOMMAND, cls=o.Command, context_settings=HELP)
+@command.command(DEFAULT_SUBCOMMAND)
 @o.option("-r", "--requirements", multiple=True, metavar="FILE", help="A file with roles and collections; repeatable.")
 @_ROLE
 @_PATH
@@ -107,12 +98,12 @@ def _install(wanted: RequirementSet, flags: Mapping[str, Any]) -> None:
         shared_lock=bool(wanted.others),
         keys=environment.signature_options(flags["keyring"], disabled=flags["disable_gpg_verify"]),
     )
-    sources = environment.sources(flags["server"], offline=options.offline, print_line=_print_line)
+    sources = environment.sources(flags["server"], offline=options.offline, print_line=print_line)
     context = FetchContext(
         sources,
         environment.web(),
         options,
-        make_download_reporter(_print_line, environment.settings),
+        make_download_reporter(print_line, environment.settings),
         path.parent if path else None,
     )
     provider_lock = ProviderLock(lock.providers, upgrades=options.upgrades, shared=options.shared_lock)
@@ -128,14 +119,14 @@ def _install(wanted: RequirementSet, flags: Mapping[str, Any]) -> None:
         environment.collections(flags["path"])[0],
         environment.roles(flags["path"])[0],
         search=environment.collections() if not flags["path"] else [],
-        on_installed=lambda locked, target: _print_line(f"{locked.name} {locked.version} -> {target}"),
+        on_installed=lambda locked, target: print_line(f"{locked.name} {locked.version} -> {target}"),
     )
     entries = installer.install(wanted.content, lock.content)
     if path and not strict and write_lock(path, [*entries, *locked_providers]):
-        _print_line(wanted.written_line)
+        print_line(wanted.written_line)
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.option("-r", "--requirements", multiple=True, metavar="FILE", help="Check the lock of this file; repeatable.")
 @_PATH
 @o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server (a URL, or a name in server_list).")
@@ -152,12 +143,12 @@ def outdated(**flags: Any) -> int:
     for update in () if flags["as_json"] else updates:
         versions = f" -> {update.wanted}" * (update.wanted != update.current)
         versions += f" (latest: {update.latest})" * (update.latest != update.wanted)
-        _print_line(
+        print_line(
             f"{update.kind} {update.name} {update.current}"
             + (f": not checked: {update.problem}" if update.problem else versions)
         )
     if not updates and not flags["as_json"]:
-        _print_line("everything is up to date")
+        print_line("everything is up to date")
     return int(any(update.failed for update in updates))
 
 
@@ -165,9 +156,9 @@ def _updates(flags: Mapping[str, Any]) -> Iterator[Update | None]:
     environment = current_environment()
 
     def finder(wanted: RequirementSet) -> UpdateFinder:
-        sources = environment.sources(flags["server"], offline=False, print_line=_print_error)
+        sources = environment.sources(flags["server"], offline=False, print_line=print_error)
         options, project = InstallOptions(pre=flags["pre"]), wanted.path.parent if wanted.path else None
-        context = FetchContext(sources, environment.web(), options, DownloadReporter(_print_error), project)
+        context = FetchContext(sources, environment.web(), options, DownloadReporter(print_error), project)
         return UpdateFinder(context, wanted.content, wanted.lock.content)
 
     for wanted in read_sets({**flags, "locked": bool(flags["requirements"])}):
@@ -180,18 +171,18 @@ def _updates(flags: Mapping[str, Any]) -> Iterator[Update | None]:
         yield from map(finder(RequirementSet(())).find, entries)
 
 
-@command.command("list", cls=o.Command, context_settings=HELP)
+@command.command("list")
 @_PATH
 @o.shared(o.COMMON)
 def list_(path: str | None, **_flags: Any) -> int:
     """List installed roles and collections, with their locations."""
     environment = current_environment()
     for item in (*installed.collections(environment.collections(path)), *installed.roles(environment.roles(path))):
-        _print_line(f"{item.kind} {item.name} {item.version or '-'} {item.path}")
+        print_line(f"{item.kind} {item.name} {item.version or '-'} {item.path}")
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @_ROLE
 @_PATH
 @o.shared(o.COMMON)
@@ -201,14 +192,14 @@ def info(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any)
     kind = ContentKind.ROLE if role else ContentKind.COLLECTION
     for name in names:
         item = installed.find(name, kind, current_environment().roots(kind, path))
-        _print_line(f"{item.name} {item.version or '-'}\n  path: {item.path}")
+        print_line(f"{item.name} {item.version or '-'}\n  path: {item.path}")
         if kind is ContentKind.COLLECTION:
             for other, version_range in sorted(read_collection(item.path).dependencies.items()):
-                _print_line(f"  depends on: {other} {version_range}")
+                print_line(f"  depends on: {other} {version_range}")
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @_ROLE
 @_PATH
 @o.option("-f", "--force", is_flag=True, help="Also remove checkouts, and content that was edited or not installed.")
@@ -223,11 +214,11 @@ def remove(names: tuple[str, ...], *, role: bool, force: bool, path: str | None,
         check_removable(item)
     for item in items:
         installed.remove(item)
-        _print_line(f"removed {item.name} from {item.path}")
+        print_line(f"removed {item.name} from {item.path}")
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @_PATH
 @o.shared(o.COMMON)
 @_NAMES
@@ -240,14 +231,14 @@ def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     code = 0
     for collection in collections_to_check:
         problems = installed.verify(collection)
-        _print_line(f"{collection.name} {collection.version or '-'}: {'intact' if not problems else ''}".rstrip())
+        print_line(f"{collection.name} {collection.version or '-'}: {'intact' if not problems else ''}".rstrip())
         for problem in problems:
-            _print_line(f"  {problem}")
+            print_line(f"  {problem}")
         code = 1 if problems else code
     return code
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.option("--output-path", metavar="DIR", default=".", help="Directory for the archive.")
 @o.option("-f", "--force", is_flag=True, help="Replace an existing archive.")
 @o.shared(o.COMMON)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -14,8 +13,7 @@ from pyplay.cli.about import version_option
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
-    from pyplay.inventory.layers import Layer
-    from pyplay.inventory.varfiles import VarsFiles
+    from pyplay.run.project import Project
 
 OUTPUT_OPTIONS = (
     o.option("--list", "as_list", is_flag=True, help="Print all hosts and groups as JSON."),
@@ -32,7 +30,7 @@ OUTPUT_OPTIONS = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(OUTPUT_OPTIONS, o.INVENTORY, o.VAULT, o.COMMON)
 @version_option
 @click.argument("group", required=False, metavar="[GROUP]")
@@ -54,53 +52,11 @@ def command(**params: Any) -> int:
     return 0
 
 
-def _playbook_vars(project: Any) -> list[VarsFiles]:
-    """Return the `group_vars` and `host_vars` of the playbook directory, or nothing if the settings disable them."""
-    from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415  # --help needs none of it
-
-    settings = project.settings
-    if not settings.reads_vars_files:
-        return []
-    files = VarsFiles(
-        project.directory,
-        vault=project.vault,
-        extensions=settings.yaml_valid_extensions,
-        on_warning=project.warn,
-        duplicates=settings.duplicate_dict_key,
-        merging=settings.hash_behaviour == "merge",
-    )
-    return [files]
-
-
-def _with_facts(project: Any, host: str, layers: list[Layer]) -> list[Layer]:
-    """Return `layers` with the cached facts of `host` added, in the same order of precedence as in a run."""
-    from pyplay.variables.facts import may_be_injected  # noqa: PLC0415  # --help needs none of it
-    from pyplay.variables.store import UNEXPECTED_PREFIX  # noqa: PLC0415
-
-    cached: Layer = project.store.layer("facts", host) if project.settings.inject_facts_as_vars else {}
-    facts = {name: cached[name] for name in cached if may_be_injected(name) and not name.startswith(UNEXPECTED_PREFIX)}
-    unexpected = {name: facts.pop(name) for name in list(facts) if UNEXPECTED_PREFIX + name in cached}
-    return [unexpected, *layers, facts]
-
-
-def _format_inventory(project: Any, params: dict[str, Any]) -> str:
+def _format_inventory(project: Project, params: dict[str, Any]) -> str:
     from pyplay.inventory import show  # noqa: PLC0415  # keeps start-up fast
-    from pyplay.inventory.export import InventoryView  # noqa: PLC0415
-    from pyplay.inventory.patterns import names_within  # noqa: PLC0415
+    from pyplay.run.inventory_view import view_of  # noqa: PLC0415
 
-    limit = project.options.limit
-    hosts = names_within(project.inventory, limit, project.warn) if limit else None
-    plugins, files = project.vars_plugins, _playbook_vars(project)
-    view = InventoryView(
-        project.inventory,
-        export=params["export"] or project.settings.inventory_export,
-        hosts=hosts,
-        playbook_vars=plugins.sources_for(project.inventory, [project.directory], files) if plugins else files,
-        inventory_vars=plugins.sources_for_inventory(project.inventory) if plugins else None,
-        extra_vars=project.extra_vars,
-        with_facts=partial(_with_facts, project),
-    )
-    reveal = params["reveal"]
+    view, reveal = view_of(project, export=params["export"]), params["reveal"]
     if params["graph"]:
         return show.graph_text(view, params["group"], show_vars=params["show_vars"]) + "\n"
     form = "toml" if params["as_toml"] else "yaml" if params["as_yaml"] else "json"

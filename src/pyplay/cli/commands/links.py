@@ -18,7 +18,7 @@ from pyplay.diagnostics.model import Diagnostic
 SCRIPT = "pyplay"
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.option("--force", is_flag=True, help="Replace existing files with these names.")
 @o.shared(o.COMMON)
 @version_option

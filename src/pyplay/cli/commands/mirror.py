@@ -13,7 +13,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_options import LOCK_OPTIONS, UPGRADE, RequirementSet, current_environment, read_sets
+from pyplay.cli.tools.install_options import LOCK_OPTIONS, UPGRADE, current_environment, print_line, read_sets
 from pyplay.content.choice import select_content
 from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.errors import ContentError
@@ -28,21 +28,16 @@ from pyplay.content.mirror.serve import MirrorHttpServer, make_tls_context
 from pyplay.content.names import ContentKind
 from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.source.diagnostic_text import escape
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.content.mirror.address import ProviderAddress
+    from pyplay.content.requirement_sets import RequirementSet
 
 _BASE_URL = re.compile(r"https://[^/]+[A-Za-z0-9._~/-]*")
 _REQUIREMENTS_HELP = "A file with roles, collections and providers, or a .terraform.lock.hcl; repeatable."
 _UPGRADED = click.argument("names", nargs=-1, metavar="[NAME]...")
-_HELP = {"help_option_names": ["-h", "--help"]}
-
-
-def _print_line(line: str) -> None:
-    click.echo(escape(line))
 
 
 def _existing_directory(directory: str) -> Path:
@@ -52,13 +47,13 @@ def _existing_directory(directory: str) -> Path:
     return path
 
 
-@click.group(context_settings=_HELP)
+@click.group(cls=o.Group)
 def command() -> None:
     """Keep a mirror of roles, collections and Terraform's providers: a directory that any web server may serve."""
     gc.enable()  # `cli.main` disabled it, but a server or a large build would grow without bound
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.option("-r", "--requirements", multiple=True, metavar="FILE", help=_REQUIREMENTS_HELP)
 @o.option("--from", "from_", metavar="DIR", help="Directory with provider zips in HOSTNAME/NAMESPACE/TYPE/.")
 @o.option(
@@ -97,16 +92,16 @@ def build(directory: str, names: tuple[str, ...], **flags: Any) -> int:
     if url:
         content.move_to(base_url(url))
     if flags["from_"]:
-        MirrorLayout(root).publish(find_zips(_existing_directory(flags["from_"]), flags["as_"]), _print_line)
+        MirrorLayout(root).publish(find_zips(_existing_directory(flags["from_"]), flags["as_"]), print_line)
     for wanted in sets:
         _publish(content, wanted, flags)
     url = base_url(content.base_url) if content.base_url else f"https://HOST{DEFAULT_PREFIX}"
-    _print_line(f"\nTerraform, pyplay: network_mirror {url}")
+    print_line(f"\nTerraform, pyplay: network_mirror {url}")
     if content.indexes():
-        _print_line(
+        print_line(
             f"ansible-galaxy:    -s {url}{CONTENT}/" if content.base_url else "ansible-galaxy:    needs --base-url"
         )
-    _print_line(f'nginx:             include "{write_snippet(root, urlsplit(url).path)}";')
+    print_line(f'nginx:             include "{write_snippet(root, urlsplit(url).path)}";')
     return 0
 
 
@@ -127,28 +122,28 @@ def _publish(content: ContentMirror, wanted: RequirementSet, flags: Mapping[str,
     if options.frozen or options.locked:
         provider_lock.check_requirements(providers)
     elif (lock.content or lock.providers) and not options.upgrade:
-        _print_line(f"using the versions in {lock_file}; add --upgrade for the newest")
+        print_line(f"using the versions in {lock_file}; add --upgrade for the newest")
     provider_build = ProviderBuild(
         MirrorLayout(content.root),
         environment.provider_source,
-        make_download_reporter(_print_line, environment.settings),
+        make_download_reporter(print_line, environment.settings),
         provider_lock,
     )
     provider_build.publish(providers, frozen=options.frozen)
     if requirements or lock.content:
-        sources = environment.sources(flags["server"], offline=False, print_line=_print_line, building=content)
+        sources = environment.sources(flags["server"], offline=False, print_line=print_line, building=content)
         context = FetchContext(
             sources,
             environment.web(),
             options,
-            make_download_reporter(_print_line, environment.settings),
+            make_download_reporter(print_line, environment.settings),
             lock_file.parent if lock_file else None,
             content,
         )
         content.publish(requirements, lock.content, context)
 
 
-@command.command("lock", cls=o.Command, context_settings=_HELP)
+@command.command("lock")
 @o.option("-r", "--requirements", multiple=True, metavar="FILE", required=True, help=_REQUIREMENTS_HELP)
 @UPGRADE
 @o.shared(o.COMMON)
@@ -169,17 +164,17 @@ def _write_lock(mirror: str, wanted: RequirementSet, path: Path, *, upgrade: boo
     options = InstallOptions(upgrade=upgrade, upgrade_only=wanted.upgrade_only, shared_lock=shared, keys=keys)
     provider_lock = ProviderLock(lock.providers, upgrades=options.upgrades, shared=shared)
     locked_providers = provider_lock.updated(wanted.providers, lambda _: server.providers, refresh=True)
-    sources = Sources([ConfiguredSource(server)], make_server=environment.server, offline=False, print_line=_print_line)
+    sources = Sources([ConfiguredSource(server)], make_server=environment.server, offline=False, print_line=print_line)
     context = FetchContext(
-        sources, environment.web(), options, make_download_reporter(_print_line, environment.settings), path.parent
+        sources, environment.web(), options, make_download_reporter(print_line, environment.settings), path.parent
     )
     with tempfile.TemporaryDirectory() as scratch:
         scratches = dict.fromkeys(ContentKind, Path(scratch))
         entries = select_content(context, wanted.content, lock.content, scratches).entries
-    _print_line(wanted.written_line if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
+    print_line(wanted.written_line if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.shared(o.COMMON)
 @click.argument("directory")
 @click.argument("others", nargs=-1, required=True, metavar="OTHER...")
@@ -187,14 +182,14 @@ def merge(directory: str, others: tuple[str, ...], **_flags: Any) -> int:
     """Add the contents of the OTHER mirrors to the mirror DIRECTORY, verifying each archive."""
     root, roots = Path(directory), [_existing_directory(other) for other in others]
     MirrorLayout(root).publish(
-        [source for other in roots for source in verified_archives(MirrorLayout(other))], _print_line
+        [source for other in roots for source in verified_archives(MirrorLayout(other))], print_line
     )
     for other in roots:
-        ContentMirror(root).merge(ContentMirror(other), _print_line)
+        ContentMirror(root).merge(ContentMirror(other), print_line)
     return 0
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.shared(o.COMMON)
 @click.argument("directory")
 def verify(directory: str, **_flags: Any) -> int:
@@ -203,13 +198,13 @@ def verify(directory: str, **_flags: Any) -> int:
     problems = [*MirrorLayout(root).find_problems(), *ContentMirror(root).find_problems()]
     problems = problems or ContentMirror(root).missing_dependencies()
     for problem in problems:
-        _print_line(problem)
+        print_line(problem)
     if not problems:
-        _print_line(f"{root}: every archive matches its hashes")
+        print_line(f"{root}: every archive matches its hashes")
     return 1 if problems else 0
 
 
-@command.command("list", cls=o.Command, context_settings=_HELP)
+@command.command("list")
 @o.shared(o.COMMON)
 @click.argument("directory")
 def list_(directory: str, **_flags: Any) -> int:
@@ -217,13 +212,13 @@ def list_(directory: str, **_flags: Any) -> int:
     layout = MirrorLayout(_existing_directory(directory))
     for address in layout.addresses():
         for version in layout.versions(address):
-            _print_line(f"{address} {version} {' '.join(sorted(layout.packages(address, version)))}")
+            print_line(f"{address} {version} {' '.join(sorted(layout.packages(address, version)))}")
     for line in ContentMirror(layout.root).entries():
-        _print_line(line)
+        print_line(line)
     return 0
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.option(
     "--keep", type=click.IntRange(min=1), required=True, metavar="N", help="Number of versions of each package to keep."
 )
@@ -233,12 +228,12 @@ def list_(directory: str, **_flags: Any) -> int:
 def prune(directory: str, *, keep: int, dry_run: bool, **_flags: Any) -> int:
     """Remove old versions of each provider, role and collection, unless a version that stays needs them."""
     root = _existing_directory(directory)
-    sizes = MirrorLayout(root).prune(keep, _print_line, dry_run=dry_run)
-    sizes += ContentMirror(root).prune(keep, _print_line, dry_run=dry_run)
+    sizes = MirrorLayout(root).prune(keep, print_line, dry_run=dry_run)
+    sizes += ContentMirror(root).prune(keep, print_line, dry_run=dry_run)
     return _report_removed(sizes, dry_run=dry_run)
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.option("-f", "--force", is_flag=True, help="Remove it even if another role or collection needs it.")
 @o.option("--dry-run", is_flag=True, help="Show what would be removed, and change nothing.")
 @o.shared(o.COMMON)
@@ -263,18 +258,18 @@ def remove(directory: str, name: str, version: str, *, force: bool, dry_run: boo
         raise ContentError.of("ambiguous", f"{name} {version} matches {len(matches)} packages", help=hint)
     if isinstance(package := matches[0], Path):
         return _report_removed(
-            content.remove(package, version, _print_line, force=force, dry_run=dry_run), dry_run=dry_run
+            content.remove(package, version, print_line, force=force, dry_run=dry_run), dry_run=dry_run
         )
-    return _report_removed(layout.remove(package, version, _print_line, dry_run=dry_run), dry_run=dry_run)
+    return _report_removed(layout.remove(package, version, print_line, dry_run=dry_run), dry_run=dry_run)
 
 
 def _report_removed(sizes: Sequence[int], *, dry_run: bool) -> int:
     versions = f"{len(sizes)} version{'s' * (len(sizes) != 1)}"
-    _print_line(f"{'Would remove' if dry_run else 'Removed'} {versions}, {sum(sizes):,} bytes.")
+    print_line(f"{'Would remove' if dry_run else 'Removed'} {versions}, {sum(sizes):,} bytes.")
     return 0
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.option("--bind", metavar="ADDRESS:PORT", default="127.0.0.1:8443", help="The address and port to listen on.")
 @o.option("--cert", metavar="FILE", required=True, help="The certificate, with any intermediate certificates.")
 @o.option("--key", metavar="FILE", required=True, help="The certificate's private key.")
@@ -290,11 +285,11 @@ def serve(directory: str, *, bind: str, cert: str, key: str, **_flags: Any) -> i
         )
     context = make_tls_context(Path(cert), Path(key))
     try:
-        server = MirrorHttpServer(_existing_directory(directory), (host, int(port)), context, _print_line)
+        server = MirrorHttpServer(_existing_directory(directory), (host, int(port)), context, print_line)
     except OSError as error:
         raise OptionsError.of("bad-place", f"cannot listen on {bind}: {error.strerror}", help="try another") from error
     with server:
         shown = f"[{host}]" if ":" in host else host
-        _print_line(f"serving https://{shown}:{server.server_address[1]}/")
+        print_line(f"serving https://{shown}:{server.server_address[1]}/")
         server.serve_forever()
     return 0

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import sys
 from typing import Any
 
 import click
@@ -15,20 +17,19 @@ SEARCH_OPTIONS = (
     ),
     o.option("--playbook-dir", metavar="DIRECTORY", help="Find roles and library in this directory."),
 )
-_HELP = {"help_option_names": ["-h", "--help"]}
 
 
-@click.group(context_settings=_HELP)
+@click.group(cls=o.Group)
 @version_option
 def command() -> None:
     """Run a module on this machine, or pack it into one file."""
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.option(
     "-a",
     "--args",
-    "words",
+    "module_args",
     default="",
     metavar="ARGS",
     help="Module arguments: key=value pairs, JSON, or @FILE with JSON.",
@@ -45,10 +46,12 @@ def run(**params: Any) -> int:
     """
     from pyplay.run.single_module import run_module  # noqa: PLC0415  # --help needs none of it
 
-    return run_module(params)
+    result = run_module(params["module"], o.request(params), params["interpreter"])
+    sys.stdout.write(json.dumps(result, indent=4, ensure_ascii=False) + "\n")
+    return 2 if result.get("failed") else 0
 
 
-@command.command(cls=o.Command, context_settings=_HELP)
+@command.command()
 @o.option("-o", "--output", metavar="FILE", help="The output file (default: NAME.pyz in this directory).")
 @o.shared(SEARCH_OPTIONS, o.COMMON)
 @click.argument("module")
@@ -60,4 +63,6 @@ def pack(**params: Any) -> int:
     """
     from pyplay.run.single_module import pack_module  # noqa: PLC0415  # --help needs none of it
 
-    return pack_module(params)
+    path = pack_module(params["module"], o.request(params), params["output"])
+    sys.stdout.write(f"{path}\n")
+    return 0

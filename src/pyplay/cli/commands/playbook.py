@@ -39,7 +39,6 @@ _COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names 
 
 @click.command(
     cls=o.Command,
-    context_settings={"help_option_names": ["-h", "--help"]},
     epilog=f"\b\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\n"
     "Run `pyplay help` for more.",
 )

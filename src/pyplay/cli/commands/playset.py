@@ -1,6 +1,6 @@
 """`pyplay playset`: generate applications from one template, and roll them out in steps.
 
-`cli.playsets` implements the subcommands and explains their terms.
+`pyplay.playset` implements the subcommands and explains their terms.
 """
 
 from __future__ import annotations
@@ -8,90 +8,132 @@ from __future__ import annotations
 # ruff: noqa: PLC0415  # help and completion import this module, and need nothing of playsets
 import gc
 import json
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.playsets.options import APP, DRY_RUN, FILE, HELP, HOSTS, JSON, SOURCES, WINDOWS
+from pyplay.cli.options import PositiveInt, option
+from pyplay.cli.tools.ledger_options import WORKSPACE
 from pyplay.source import inputs
 
+if TYPE_CHECKING:
+    from collections.abc import Mapping
 
-@click.group(context_settings=HELP)
+    from pyplay.playset.project import Project
+
+FILE = (
+    click.argument("file", default="playset.yml"),
+    option("--playset", multiple=True, metavar="NAME", help="Only this playset from the file."),
+    *WORKSPACE,
+)
+APP = (option("--app", multiple=True, metavar="NAME", help="Only this application. Can be repeated."),)
+JSON = (option("--json", "as_json", is_flag=True, help="Write JSON."),)
+DRY_RUN = (option("--dry-run", is_flag=True, help="Show what would be done, and change nothing."),)
+SOURCES = (
+    option(
+        "-i",
+        "--inventory",
+        multiple=True,
+        metavar="SOURCE",
+        help="Inventory for generators, and for templates that have none.",
+    ),
+    option("--vault-id", multiple=True, metavar="ID@FILE", help="A vault identity with its password file or script."),
+    option("--vault-password-file", multiple=True, metavar="FILE", help="File (or script) with the vault password."),
+)
+HOSTS = (
+    option("-u", "--user", metavar="NAME", help="Log in as this user."),
+    option("--private-key", metavar="FILE", help="Private key to log in with."),
+    option("--connection-password-file", metavar="FILE", help="File (or script) with the connection password."),
+    option("--become-password-file", metavar="FILE", help="File (or script) with the become password."),
+    option("-f", "--forks", type=PositiveInt(), metavar="N", help="Maximum number of hosts at a time per application."),
+)
+WINDOWS = (option("--ignore-windows", is_flag=True, help="Ignore the playset's sync windows."),)
+
+
+def open_project(params: Mapping[str, Any], *, adopts: bool = False) -> Project:
+    """Return the playsets that a command's options select. Raises AuthorError."""
+    from pyplay.playset.project import PlaysetRequest, Project
+
+    return Project(PlaysetRequest.of(params), o.caller(params), adopts=adopts)
+
+
+@click.group(cls=o.Group)
 def command() -> None:
     """Generate applications from one template, and sync them in steps. FILE is playset.yml by default."""
 
 
-@command.command(cls=o.Command)
+@command.command()
 @o.shared(FILE, APP, JSON, SOURCES)
 def render(**params: Any) -> int:
     """Show the applications that the generators and the template make."""
-    from pyplay.cli.playsets import project, showing
+    from pyplay.cli.tools import playset_output
 
-    with project.Project(params) as playset_project:
-        return showing.render(playset_project)
+    with open_project(params) as project:
+        return playset_output.render(project)
 
 
-@command.command(cls=o.Command)
+@command.command()
 @o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do.")
 @o.shared(FILE, APP, JSON, SOURCES, HOSTS)
 def plan(**params: Any) -> int:
     """Show what a sync would do to applications and hosts."""
-    from pyplay.cli.playsets import project, showing
+    from pyplay.cli.tools import playset_output
 
-    with project.Project(params) as playset_project:
-        return showing.plan(playset_project, probe=True)
+    with open_project(params) as project:
+        return playset_output.plan(project, probe=True, detailed_exitcode=params["detailed_exitcode"])
 
 
-@command.command(cls=o.Command)
+@command.command()
 @o.option("--watch", is_flag=True, help="Keep running as the controller.")
 @o.option("--interval", metavar="DURATION", help="With --watch: the time between reconciles (default: 3m).")
 @o.option("--refresh", is_flag=True, help="Also check synced applications for health and, with self_heal, for drift.")
 @o.shared(FILE, APP, JSON, DRY_RUN, WINDOWS, SOURCES, HOSTS)
 def sync(**params: Any) -> int:
     """Create, update and remove applications, and plan and apply them."""
-    from pyplay.cli.playsets import project, requesting, showing, syncing
+    from pyplay.cli.tools import playset_output
     from pyplay.playset.definition import parse, schema
+    from pyplay.playset.sync import requests, syncer
 
     interval = params["interval"] or "3m"
     if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
         raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.description}")
     if params["dry_run"] and (params["watch"] or params["refresh"]):
         raise click.UsageError("--dry-run cannot be used with --watch or --refresh")
-    with project.Project(params) as playset_project:
+    with open_project(params) as project:
         if params["dry_run"]:
-            return showing.plan(playset_project, probe=False)
-        if params["app"] and not params["watch"] and (code := requesting.request_sync(playset_project)) is not None:
+            return playset_output.plan(project, probe=False)
+        if params["app"] and not params["watch"] and (code := requests.request_sync(project)) is not None:
             return code
-        return syncing.Syncer(
-            playset_project, params["app"] or None, parse.seconds(interval) if params["watch"] else None
-        ).sync()
+        return syncer.Syncer(project, params["app"] or None, parse.seconds(interval) if params["watch"] else None).sync(
+            refresh=params["refresh"]
+        )
 
 
-@command.command(cls=o.Command)
+@command.command()
 @o.option("--watch", is_flag=True, help="Refresh the status whenever it changes.")
 @o.option("--no-refresh", is_flag=True, help="Do not look for new commits or other changes; read only the ledger.")
 @o.shared(FILE, JSON, SOURCES)
 def status(**params: Any) -> int:
     """Show what is live on which hosts, what has changed since, and why an application waits."""
-    from pyplay.cli.playsets import project, showing
+    from pyplay.cli.tools import playset_output
 
     gc.enable()  # `cli.main` disabled it, but --watch runs indefinitely
-    with project.Project(params) as playset_project:
-        return showing.status(playset_project)
+    with open_project(params) as project:
+        return playset_output.status(project, watch=params["watch"], no_refresh=params["no_refresh"])
 
 
-@command.command(cls=o.Command)
+@command.command()
 @o.shared(FILE, APP, DRY_RUN, SOURCES)
 def adopt(**params: Any) -> int:
     """Take over generated applications from another playset or a plain stack."""
-    from pyplay.cli.playsets import project, steering
+    from pyplay.playset import steering
 
-    with project.Project(params, adopts=True) as playset_project:
-        return steering.adopt(playset_project)
+    with open_project(params, adopts=True) as project:
+        return steering.adopt(project, dry_run=params["dry_run"])
 
 
-@command.command(cls=o.Command)
+@command.command()
 @o.option(
     "--cascade/--no-cascade",
     default=None,
@@ -101,13 +143,13 @@ def adopt(**params: Any) -> int:
 @o.shared(FILE, APP, DRY_RUN, WINDOWS, SOURCES, HOSTS)
 def delete(**params: Any) -> int:
     """Remove applications from the ledger. By default their hosts are left alone."""
-    from pyplay.cli.playsets import project, steering
+    from pyplay.playset import steering
 
-    with project.Project(params) as playset_project:
-        return steering.delete(playset_project)
+    with open_project(params) as project:
+        return steering.delete(project, **{name: params[name] for name in ("cascade", "dry_run", "auto_approve")})
 
 
-@command.command(cls=o.Command)
+@command.command()
 def schema() -> int:
     """Print the JSON Schema of playset files, for editors."""
     from pyplay.playset.definition.schema import json_schema
@@ -116,7 +158,7 @@ def schema() -> int:
     return 0
 
 
-@command.command("from-argo", cls=o.Command)
+@command.command("from-argo")
 @click.argument("file")
 def from_argo(file: str) -> int:
     """Print the playsets for Argo CD ApplicationSets, and list what does not carry over."""

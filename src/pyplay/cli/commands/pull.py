@@ -48,7 +48,7 @@ _PULL = (
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(_PULL, o.INVENTORY, TAGS, o.LIVE, o.PROJECT, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 @version_option
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")

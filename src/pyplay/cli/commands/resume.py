@@ -29,7 +29,7 @@ _OPTIONS = (
 _OWN = ("run", "start", "limit", "done", "check", "yes")
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(_OPTIONS, RESUMABLE, o.CONNECTION, o.BECOME, o.VAULT, o.LIVE, o.COMMON)
 @click.argument("run", required=False)
 def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> int:

@@ -7,8 +7,7 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.commands.playset import status
-from pyplay.cli.playsets.options import APP, DRY_RUN, FILE, HELP, JSON
+from pyplay.cli.commands.playset import APP, DRY_RUN, FILE, JSON, open_project, status
 
 _PRUNE = o.option("--prune", is_flag=True, help="Also remove the resources that those revisions do not manage.")
 _ORDERS = (  # each subcommand's name (also a method of `Order`), its extra options and its help text
@@ -26,10 +25,10 @@ def _make_command(verb: str, options: Any, text: str) -> click.Command:
     @click.command(verb, cls=o.Command, help=text)
     @o.shared(FILE, options, DRY_RUN)
     def order(**params: Any) -> int:
-        from pyplay.cli.playsets import project, steering  # noqa: PLC0415  # --help needs none of it
+        from pyplay.playset import steering  # noqa: PLC0415  # --help needs none of it
 
-        with project.Project(params) as playset_project:
-            return steering.give_order(playset_project, verb)
+        with open_project(params) as project:
+            return steering.give_order(project, verb, prune=params.get("prune", False), dry_run=params["dry_run"])
 
     return order
 
@@ -38,12 +37,12 @@ def _make_command(verb: str, options: Any, text: str) -> click.Command:
 @o.shared(FILE, APP, JSON)
 def history(**params: Any) -> int:
     """List the revisions that each application had, and how they turned out."""
-    from pyplay.cli.playsets import project, showing  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.tools import playset_output  # noqa: PLC0415  # --help needs none of it
 
-    with project.Project(params) as playset_project:
-        return showing.history(playset_project)
+    with open_project(params) as project:
+        return playset_output.history(project)
 
 
-@click.group(context_settings=HELP, commands=[status, history, *(_make_command(*row) for row in _ORDERS)])
+@click.group(cls=o.Group, commands=[status, history, *(_make_command(*row) for row in _ORDERS)])
 def command() -> None:
     """Watch and control the rollout of a playset. FILE is playset.yml by default."""

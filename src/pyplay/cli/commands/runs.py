@@ -45,7 +45,6 @@ def _parse_time(_context: click.Context, _option: click.Parameter, value: str | 
         raise click.BadParameter(message) from None
 
 
-_HELP = {"help_option_names": ["-h", "--help"]}
 _JSON = o.option("--json", "as_json", is_flag=True, help="Show the answer as JSON.")
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
 _RUN = click.argument("run", default="last")
@@ -57,7 +56,7 @@ _SPAN = (
 _SHOWN_BY_DEFAULT = 50
 
 
-@click.group(context_settings=_HELP, invoke_without_command=True)
+@click.group(cls=o.Group, invoke_without_command=True)
 @click.pass_context
 def command(context: click.Context) -> None:
     """Look into the history of your runs, plans and applies. Without a command, list them.
@@ -70,7 +69,7 @@ def command(context: click.Context) -> None:
 
 
 def _subcommand(name: str, *options: Callable[..., Any]) -> Callable[[Callable[..., None]], click.Command]:
-    return lambda function: command.command(name, cls=o.Command, context_settings=_HELP)(o.shared(options)(function))
+    return lambda function: command.command(name)(o.shared(options)(function))
 
 
 @contextmanager

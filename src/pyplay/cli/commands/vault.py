@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
 
-HELP = {"help_option_names": ["-h", "--help"]}
 INDENT = " " * 10
 ENCRYPT_ID = (
     o.option("--encrypt-vault-id", metavar="ID", help="The identity to encrypt with, if there are several passwords."),
@@ -136,14 +135,14 @@ def report_success(text: str) -> int:
     return 0
 
 
-@click.group(context_settings=HELP)
+@click.group(cls=o.Group)
 @o.shared(o.COMMON)
 @version_option
 def command(**_params: Any) -> None:
     """Encrypt files and values that playbooks may read but others must not."""
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(ENCRYPT_ID, o.VAULT, o.COMMON)
 @NO_TERMINAL
 @FILES
@@ -170,7 +169,7 @@ def create(**params: Any) -> int:
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(ENCRYPT_ID, o.VAULT, o.COMMON)
 @FILES
 def edit(**params: Any) -> int:
@@ -189,7 +188,7 @@ def edit(**params: Any) -> int:
     return 0
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(o.VAULT, o.COMMON)
 @FILES
 def view(**params: Any) -> int:
@@ -200,7 +199,7 @@ def view(**params: Any) -> int:
     return 0
 
 
-@command.command("encrypt", cls=o.Command, context_settings=HELP)
+@command.command("encrypt")
 @o.shared(o.VAULT, o.COMMON, OUTPUT, ENCRYPT_ID)
 @FILES
 def encrypt_files(**params: Any) -> int:
@@ -216,7 +215,7 @@ def encrypt_files(**params: Any) -> int:
     return report_success("Encryption successful")
 
 
-@command.command("decrypt", cls=o.Command, context_settings=HELP)
+@command.command("decrypt")
 @o.shared(OUTPUT, o.VAULT, o.COMMON)
 @FILES
 def decrypt_files(**params: Any) -> int:
@@ -229,7 +228,7 @@ def decrypt_files(**params: Any) -> int:
     return report_success("Decryption successful")
 
 
-@command.command(cls=o.Command, context_settings=HELP)
+@command.command()
 @o.shared(o.VAULT, o.COMMON, ENCRYPT_ID, NEW_PASSWORD_OPTIONS)
 @FILES
 def rekey(**params: Any) -> int:
@@ -243,7 +242,7 @@ def rekey(**params: Any) -> int:
     return report_success("Rekey successful")
 
 
-@command.command("encrypt_string", cls=o.Command, context_settings=HELP)
+@command.command("encrypt_string")
 @o.shared(o.VAULT, o.COMMON, OUTPUT, ENCRYPT_ID, STRING_OPTIONS)
 @click.argument("texts", nargs=-1, metavar="[TEXT]...")
 def encrypt_string(**params: Any) -> int:

@@ -1,7 +1,7 @@
 """Build and print the output of `pyplay graph`.
 
-The *survey* is the analysis of the plays' task dependencies. It yields the graphs, which are converted to a JSON
-*document*. Every output format is rendered from that document.
+The analysis of the plays' task dependencies yields the graphs, which are converted to a JSON *document*.
+Every output format is rendered from that document.
 """
 
 from __future__ import annotations

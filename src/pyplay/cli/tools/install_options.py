@@ -1,4 +1,4 @@
-"""The lock file options that `pyplay install` and `pyplay mirror build` share."""
+"""The options and output that `pyplay install`, `galaxy` and `mirror` share."""
 
 from __future__ import annotations
 
@@ -10,19 +10,12 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.content.environment import InstallEnvironment
-from pyplay.content.errors import ContentError
-from pyplay.content.lock import NAME, Lock, read_lock
-from pyplay.content.mirror.requirements import read_all
-from pyplay.content.requirement_files import other_requirements_files
-from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.content.requirement_sets import RequirementSet, read_requirement_sets
 from pyplay.source.diagnostic_text import escape, render_text
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.content.mirror.requirements import ProviderRequirement
-    from pyplay.content.names import Requirement
     from pyplay.diagnostics.model import Diagnostic
 
 UPGRADE = o.option(
@@ -39,28 +32,6 @@ LOCK_OPTIONS = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class RequirementSet:
-    """What the given requirements files of one directory ask for, and the lock that they share.
-
-    `path` is None, and `lock` is empty, if no lock is used. `others` are the directory's other requirements files. If
-    there are any, the lock keeps the pins that this set does not need. `upgrade_only` are the full names to upgrade.
-    """
-
-    content: Sequence[Requirement]
-    providers: Sequence[ProviderRequirement] = ()
-    path: Path | None = None
-    lock: Lock = Lock({})
-    others: Sequence[Path] = ()
-    upgrade_only: frozenset[str] = frozenset()
-
-    @property
-    def written_line(self) -> str:
-        """The message for a lock that has changed."""
-        names = ", ".join(other.name for other in self.others)
-        return f"wrote {self.path}" + f", and kept the pins that {names} may need" * bool(names)
-
-
 def read_sets(flags: Mapping[str, Any], upgraded: Sequence[str] = ()) -> list[RequirementSet]:
     """Read the files of `-r` and their locks, with one set for each directory. Raises ContentError.
 
@@ -73,40 +44,19 @@ def read_sets(flags: Mapping[str, Any], upgraded: Sequence[str] = ()) -> list[Re
         raise click.UsageError("--frozen and --locked need -r, and a lock file beside the requirements file")
     if flags.get("frozen") and flags["upgrade"]:
         raise click.UsageError("--frozen and --upgrade are mutually exclusive")
-    by_lock: dict[Path, list[Path]] = {}
-    for file in map(Path, dict.fromkeys(flags["requirements"])):
-        by_lock.setdefault(Path(os.path.abspath(file.parent), NAME), []).append(file)  # noqa: PTH100  # keeps links
-    sets: list[RequirementSet] = []
-    for path, files in by_lock.items():
-        parts = [read_all(file, print_warning, flags.get("platform", ())) for file in files]
-        content, providers = [item for part in parts for item in part[0]], [item for part in parts for item in part[1]]
-        if uses_lock:
-            lock = read_lock(path, required=bool(strict))
-            sets.append(RequirementSet(content, providers, path, lock, other_requirements_files(files)))
-        else:
-            sets.append(RequirementSet(content, providers))
-    names = _full_names(upgraded, sets)
-    return [replace(wanted, upgrade_only=names) for wanted in sets]
+    return read_requirement_sets(
+        flags["requirements"],
+        print_warning,
+        platforms=flags.get("platform", ()),
+        uses_lock=bool(uses_lock),
+        needs_lock=bool(strict),
+        upgraded=upgraded,
+    )
 
 
-def _full_names(names: Sequence[str], sets: Sequence[RequirementSet]) -> frozenset[str]:
-    """Return the entries that `names` select. The host and namespace of a provider may be left out.
-
-    The collections of one repository share a commit, so each of them selects all.
-    """
-    entries = [entry for wanted in sets for entry in wanted.lock.content.values()]
-    known = {entry.name for entry in entries}
-    for wanted in sets:
-        known.update(filter(None, (requirement.name for requirement in wanted.content)))
-        known.update(str(requirement.address) for requirement in wanted.providers)
-    selected: set[str] = set()
-    for name in names:
-        if not (matches := {other for other in known if f"/{other}".endswith(f"/{name}")}):
-            hint = did_you_mean(name, known) or "`pyplay install outdated -r FILE` lists what can be upgraded"
-            raise ContentError.of("not-locked", f"{name} is neither required nor locked", help=hint)
-        selected |= matches
-    sources = {entry.source for entry in entries if entry.name in selected and entry.commit}
-    return frozenset(selected.union(entry.name for entry in entries if entry.source in sources))
+def print_line(line: str) -> None:
+    """Print a line, with its control characters escaped."""
+    click.echo(escape(line))
 
 
 def print_error(line: str) -> None:

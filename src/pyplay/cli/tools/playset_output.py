@@ -1,17 +1,14 @@
 """`playset render`, `plan`, `status` and `rollout history`. These commands change neither hosts nor the ledger.
 
-The docstring of this package explains the terms, such as reconcile, sync and member.
+The docstring of `pyplay.playset` explains the terms, such as reconcile, sync and member.
 """
 
 from __future__ import annotations
 
-import operator
 import os
 import shutil
 import sys
 import time
-from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -28,46 +25,32 @@ from pyplay.playset.documents import (
     unknown_changes_document,
 )
 from pyplay.playset.errors import summary
-from pyplay.playset.project import Project, check_names
-from pyplay.playset.rollout.gates import compute_status
-from pyplay.playset.rollout.orders import Order
-from pyplay.playset.rollout.state import Phase
+from pyplay.playset.preview import Record, pending_work
 from pyplay.playset.sync.jobs import application_directory
 from pyplay.playset.text import Line, history_lines, reconcile_lines, status_lines
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.playset.definition.model import Playset
-    from pyplay.playset.reconcile import Reconciled
+    from pyplay.playset.project import Project
 
-Record = dict[str, Any]
+_NOT_REFRESHED = unknown_changes_document("--no-refresh was given")
 _COMPARE_SECONDS = 60  # how often `status --watch` reads the sources of a playset while nothing else changes
-
-
-def reconcile_all(project: Project, *, ignore_ledger: bool = False) -> list[Reconciled]:
-    """Reconcile all playsets without storing anything, and check the names of `--app`. Raises AuthorError."""
-    results = [project.reconcile(playset, ignore_ledger=ignore_ledger) for playset in project.playsets]
-    check_names(
-        "application",
-        project.params["app"],
-        {difference.name for result in results for difference in result.differences},
-    )
-    return results
 
 
 def render(project: Project) -> int:
     """Print the applications that the playset file generates."""
-    names = project.params["app"]
+    names = project.request.app
     document = {
         result.playset.name: [
             application_document(application, result.playset)
             for application in result.applications.values()
             if not names or application.name in names
         ]
-        for result in reconcile_all(project, ignore_ledger=True)
+        for result in project.reconcile_all(ignore_ledger=True)
     }
-    if project.params["as_json"]:
+    if project.request.as_json:
         project.print_json(document)
     else:
         text = yaml.dump(
@@ -81,18 +64,18 @@ def render(project: Project) -> int:
     return 0
 
 
-def plan(project: Project, *, probe: bool) -> int:
+def plan(project: Project, *, probe: bool, detailed_exitcode: bool = False) -> int:
     """Print what a sync would do. If `probe` is true, also plan each pending application and print its plan."""
     failed = has_work = False
-    for result in reconcile_all(project):
-        syncs, destroys = _pending_work(project, result, probe=probe)
+    for result in project.reconcile_all():
+        syncs, destroys = pending_work(project, result, probe=probe)
         failed |= any(difference.alarming for difference in result.differences) or any(
             "error" in work for work in (*syncs, *destroys)
         )
         has_work |= bool(syncs) or any(
             difference.spec is None and not difference.held for difference in result.differences
         )
-        if project.params["as_json"]:
+        if project.request.as_json:
             project.print_json(reconcile_document(result) | {"apply": syncs, "destroy": destroys})
             continue
         project.print_lines(reconcile_lines(reconcile_document(result)))
@@ -105,7 +88,7 @@ def plan(project: Project, *, probe: bool) -> int:
                 PlanText(project.console.output).write(sync["plan"])
             else:
                 project.print_lines([Line(f"error: {sync['error']}", "error")])
-    return 1 if failed else 2 if has_work and project.params.get("detailed_exitcode") else 0
+    return 1 if failed else 2 if has_work and detailed_exitcode else 0
 
 
 def _destroy_lines(destroys: Sequence[Record]) -> Iterator[Line]:
@@ -125,59 +108,7 @@ def _destroy_lines(destroys: Sequence[Record]) -> Iterator[Line]:
             yield Line(f"      error: {record['error']}", "error")
 
 
-def _pending_work(project: Project, result: Reconciled, *, probe: bool) -> tuple[list[Record], list[Record]]:
-    """Return a record for each application that a sync would apply, and for each that it would destroy.
-
-    A record says why the application would have to wait.
-    """
-    playset, names, now = result.playset, project.params["app"], time.time()
-    rollout = Order(playset, now, names).sync(result.enter(project.stores[playset.name].read(), now))
-    gates = compute_status(rollout, playset, now, names or None)
-    members = [
-        member
-        for index, step in gates.steps.items()
-        for member in step
-        if not member.removal
-        and (member.name in names if names else index is not None and member.phase is not Phase.HEALTHY)
-    ]
-    leaving = [m for m in rollout.members.values() if m.removal == "destroy" and (not names or m.name in names)]
-    waits = {
-        member.name: f"{member.health}: {member.reason}"
-        for member in (*members, *leaving)
-        if member.phase is Phase.PROGRESSING
-    } | gates.waits
-    syncs: list[Record] = [{"name": member.name, "waits": waits.get(member.name)} for member in members]
-    destroys: list[Record] = []
-    for member in leaving:
-        hosts = list(member.live.hosts) if member.live else []
-        taken_over = {host: gates.successors[host] for host in hosts if host in gates.successors}
-        destroys.append(
-            {
-                "name": member.name,
-                "waits": waits.get(member.name),
-                "hosts": hosts,
-                "taken_over": taken_over,
-                "on_delete": bool(playset.on_delete) and len(hosts) > len(taken_over),
-            }
-        )
-    if probe:
-        calls = [partial(project.jobs.preview, playset, rollout, member) for member in members]
-        calls += [partial(project.jobs.preview_destroy, playset, m.live or m.target) for m in leaving]
-        for record, preview in zip((*syncs, *destroys), _preview_all(project, playset, calls), strict=True):
-            record.update(preview)
-    return syncs, destroys
-
-
-def _preview_all(project: Project, playset: Playset, calls: Sequence[Callable[[], Record]]) -> list[Record]:
-    with ThreadPoolExecutor(playset.max_parallel) as threads:
-        try:
-            return list(threads.map(operator.call, calls))
-        except KeyboardInterrupt:
-            project.jobs.cancel()
-            raise
-
-
-def status(project: Project) -> int:
+def status(project: Project, *, watch: bool, no_refresh: bool) -> int:
     """Print the status of the rollouts.
 
     With `--watch`, print it again after each change. On a terminal, the new status replaces the old one.
@@ -189,20 +120,21 @@ def status(project: Project) -> int:
         desired = [[member.desired for member in store.read().members.values()] for store in project.stores.values()]
         now = desired, project.path.exists() and project.path.stat().st_mtime
         if now != inputs or time.monotonic() > compared_at + _COMPARE_SECONDS:
-            changes = {name: _changes(project, name, reread=inputs is not None) for name in project.stores}
+            changes = {
+                name: _NOT_REFRESHED if no_refresh else _changes(project, name, reread=inputs is not None)
+                for name in project.stores
+            }
             compared_at, inputs = time.monotonic(), now
         documents = [_status(project, playset) | changes[playset.name] for playset in project.playsets]
         if documents != last_documents:
-            _show_status(project, last_documents := documents)
-        if not project.params["watch"]:
+            _show_status(project, last_documents := documents, watch=watch)
+        if not watch:
             return 0
         time.sleep(1)
 
 
 def _changes(project: Project, name: str, *, reread: bool) -> Record:
     """Return how the playset `name` differs from its file, repositories and inventory, or why that is unknown."""
-    if project.params["no_refresh"]:
-        return unknown_changes_document("--no-refresh was given")
     try:
         if reread:
             project.reread()
@@ -214,12 +146,10 @@ def _changes(project: Project, name: str, *, reread: bool) -> Record:
 
 def history(project: Project) -> int:
     """Print the revisions that the applications had, and how each turned out."""
-    rollouts = {name: store.read() for name, store in project.stores.items()}
-    names = project.params["app"]
-    check_names("application", names, {name for rollout in rollouts.values() for name in rollout.members})
+    rollouts = project.read_rollouts()
     for playset in project.playsets:
-        document = history_document(rollouts[playset.name], playset, names)
-        if project.params["as_json"]:
+        document = history_document(rollouts[playset.name], playset, project.request.app)
+        if project.request.as_json:
             project.print_json(document)
         else:
             project.print_lines(history_lines(document))
@@ -232,13 +162,13 @@ def _status(project: Project, playset: Playset) -> dict[str, Any]:
     return document | {"controller": project.controller_of(playset), "logs": logs}
 
 
-def _show_status(project: Project, documents: Sequence[dict[str, Any]]) -> None:
-    if project.params["as_json"]:
+def _show_status(project: Project, documents: Sequence[Record], *, watch: bool) -> None:
+    if project.request.as_json:
         for document in documents:
             project.print_json(document)
         return
     lines = [line for document in documents for line in status_lines(document)]
-    if project.params["watch"] and sys.stdout.isatty():
+    if watch and sys.stdout.isatty():
         width, height = shutil.get_terminal_size()
         if len(lines) >= height:
             lines = [line for document in documents for line in status_lines(document, brief=True)]

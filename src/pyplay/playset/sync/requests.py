@@ -1,6 +1,6 @@
 """`playset sync --app` beside a running controller: ask the controller for the sync, and follow it.
 
-The docstring of this package explains the terms, such as rollout and member.
+The docstring of `pyplay.playset` explains the terms, such as rollout and member.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ import time
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.cli.tools.playset_output import reconcile_all
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import compute_status
@@ -38,12 +37,12 @@ def request_sync(project: Project) -> int | None:
         return None
     wanted = [
         (result.playset, names)
-        for result in reconcile_all(project)
-        if (names := [change.name for change in result.differences if change.name in project.params["app"]])
+        for result in project.reconcile_all()
+        if (names := [change.name for change in result.differences if change.name in project.request.app])
     ]
     if not all(project.takes_requests(playset) for playset, _ in wanted):
         return None
-    if project.params["ignore_windows"]:
+    if project.request.ignore_windows:
         message = "the running controller syncs the application, and it obeys the windows"
         raise OptionsError.of("playset-option", message, help="stop the controller, or leave out --ignore-windows")
     return exit_code({_follow(project, playset, names).status for playset, names in wanted})
@@ -53,7 +52,7 @@ def _follow(project: Project, playset: Playset, names: Collection[str]) -> Verdi
     """Make the request, print the events of the applications `names`, and return how they ended."""
     store = project.stores[playset.name]
     seen = store.change(Order(playset, time.time(), names).request)
-    if not project.params["as_json"]:
+    if not project.request.as_json:
         project.print_lines([Line(f"{playset.name}: asked the controller ({project.controller_of(playset)})")])
     while (result := _result(seen, playset, names)) is None:
         if not project.takes_requests(playset):

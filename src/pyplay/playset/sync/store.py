@@ -94,7 +94,7 @@ class RolloutStore:
         message = f"another command is changing the applications of {self._name}"
         raise PlaysetError.of("playset-state", message, help="try again")
 
-    def foreign(self, names: Collection[str]) -> dict[str, str]:
+    def other_owners(self, names: Collection[str]) -> dict[str, str]:
         """Find the `names` that another playset or an unrelated stack uses, and return who uses each of them."""
         if not names:
             return {}

@@ -1,7 +1,7 @@
 """`playset sync` and `playset delete`: run the playset controller, with its lock, signals, output and notifications.
 
 The *playset controller* is the loop that starts and watches the applies of a rollout. It is not the same as the
-controller process of a playbook run. The docstring of this package explains the other terms.
+controller process of a playbook run. The docstring of `pyplay.playset` explains the other terms.
 """
 
 from __future__ import annotations
@@ -14,9 +14,6 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-import click
-
-from pyplay.cli.playsets.rollout_view import rollout_rows
 from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.errors import LockedError
@@ -29,16 +26,18 @@ from pyplay.playset.errors import PlaysetError, summary
 from pyplay.playset.project import WATCHING, Project, check_names
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
+from pyplay.playset.rollout.state import Phase
 from pyplay.playset.rollout.transitions import recover, refresh, remove
 from pyplay.playset.rollout.verdict import OverallStatus, verdict
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
 from pyplay.playset.sync.notifier import Notifier
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.text import Line, orphans_text, reconcile_lines
-from pyplay.source.diagnostic_text import escape, render_text
+from pyplay.report.live.rows import Row, format_duration
+from pyplay.source.diagnostic_text import render_text
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator
+    from collections.abc import Callable, Collection, Generator, Iterator, Sequence
 
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.rollout.state import Rollout
@@ -46,6 +45,8 @@ if TYPE_CHECKING:
 
 WAITING = 3
 """The exit code of a sync that stops because it must wait for an approval, or for a time at which syncs are allowed."""
+
+_MAX_APPLICATION_ROWS = 5
 
 
 def exit_code(statuses: Collection[OverallStatus]) -> int:
@@ -68,17 +69,18 @@ class Syncer:
         ]
         self._controller = Controller(managed, project.jobs, self._emit, only)
         self._locks = Locks(project.ledger, WATCHING if interval and not only else "playset sync")
-        self._notifier = Notifier(project.endpoint, self._warn)
+        self._notifier = Notifier(project.endpoint, self._project.print_warning)
         self._initial_reasons = {
             managed_playset.playset.name: _current_reason(managed_playset, only)
             for managed_playset in managed
             if managed_playset.playset.notify
         }
         self._next_reconcile: float | None = None
-        self._start = time.time()
+        self._start, self._refreshes = time.time(), False
 
-    def sync(self) -> int:
-        """Reconcile and sync; return the exit code."""
+    def sync(self, *, refresh: bool) -> int:
+        """Reconcile and sync; return the exit code. `refresh` also checks the synced applications."""
+        self._refreshes = refresh
         with self._take_control():
             self._reconcile_all(first=True)
             if self._only and not any(managed.seen.error for managed in self._controller.managed):
@@ -130,7 +132,7 @@ class Syncer:
         gc.enable()  # `cli.main` disabled it, but a controller may run for months
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, self._stop)
-        if not self._project.params.get("as_json"):
+        if not self._project.request.as_json:
             self._project.print_lines([Line("  apply")])
         try:
             self._controller.run(self._poll, forever=self._interval is not None)
@@ -144,11 +146,13 @@ class Syncer:
             member for managed in self._controller.managed for member in managed.seen.members.values() if member.stalled
         ]
         if any(member.removal for member in stalled):
-            self._warn(
+            self._project.print_warning(
                 "Continue with `pyplay rollout retry`, or give up with `pyplay playset delete --no-cascade --app NAME`."
             )
         elif stalled:
-            self._warn("Continue with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`.")
+            self._project.print_warning(
+                "Continue with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`."
+            )
         return exit_code(statuses)
 
     def _stop(self, *_: object) -> None:
@@ -156,13 +160,16 @@ class Syncer:
             raise KeyboardInterrupt
         self._controller.stop()
         self._controller.call_soon(
-            partial(self._warn, "Stopping after the running jobs finish; send a second signal to stop them now.")
+            partial(
+                self._project.print_warning,
+                "Stopping after the running jobs finish; send a second signal to stop them now.",
+            )
         )
 
     def _draw(self) -> None:
         screen, mask = self._project.console.screen, self._project.context.secrets.mask
-        if screen is not None and not self._project.params.get("as_json"):
-            screen.draw(lambda: list(rollout_rows(self._controller.managed, self._start, time.time(), mask)))
+        if screen is not None and not self._project.request.as_json:
+            screen.draw(lambda: list(_rollout_rows(self._controller.managed, self._start, time.time(), mask)))
 
     def _poll(self) -> None:
         self._draw()
@@ -189,7 +196,7 @@ class Syncer:
             self._project.reread()
         except AuthorError as error:
             self._print_error(error)
-            self._warn("The previously loaded playsets remain in use.")
+            self._project.print_warning("The previously loaded playsets remain in use.")
             return
         self._controller.redefine(self._project.playsets)
         self._reconcile_all()
@@ -224,11 +231,11 @@ class Syncer:
             difference.action in (Action.CREATE, Action.UPDATE, Action.RENAME) and not difference.held
             for difference in reconciled.differences
         )
-        if (first or has_changes) and not project.params.get("as_json"):
+        if (first or has_changes) and not project.request.as_json:
             project.print_lines(reconcile_lines(reconcile_document(reconciled)))
         self._controller.change(managed, partial(reconciled.enter, now=time.time()))
         managed.store.rename_stacks()
-        if self._interval or project.params.get("refresh"):
+        if self._interval or self._refreshes:
             self._controller.change(managed, partial(refresh, playset=playset))
 
     def _emit(self, playset: Playset, event: Event) -> None:
@@ -240,19 +247,35 @@ class Syncer:
         if self._initial_reasons.pop(playset.name, None) != event.reason:
             self._notifier.notify(playset, event)
 
-    def _warn(self, text: str) -> None:
-        self._project.console.erase_view()
-        click.echo(escape(text), err=True)
-
     def _print_error(self, error: AuthorError) -> None:
         for diagnostic in error.diagnostics:
-            self._warn(render_text(diagnostic))
+            self._project.print_warning(render_text(diagnostic))
 
     def _name_orphans(self, playset: Playset) -> None:
         for member in self._project.stores[playset.name].read().members.values():
             if member.is_rolled_back and member.orphans:
-                self._warn(f"{member.name}: {orphans_text(member.name, member.orphans)}")
+                self._project.print_warning(f"{member.name}: {orphans_text(member.name, member.orphans)}")
 
 
 def _current_reason(managed: ManagedPlayset, only: Collection[str] | None) -> str:
     return verdict(managed.seen, compute_status(managed.seen, managed.playset, time.time(), only), only).reason
+
+
+def _rollout_rows(
+    playsets: Sequence[ManagedPlayset], start: float, now: float, mask: Callable[[str], str]
+) -> Iterator[Row]:
+    """Yield a row for each playset, and below it the applications that have been busy longest."""
+    for managed in playsets:
+        members = managed.seen.members.values()
+        healthy = sum(member.phase is Phase.HEALTHY for member in members)
+        head = f"{healthy}/{len(members)} healthy  {format_duration(now - start)}"
+        yield Row(head, mask(managed.playset.name), bar=(healthy, len(members)))
+        busy = sorted(
+            (member.job_started if member.job else member.since, member.name, str(member.job or member.reason))
+            for member in members
+            if member.job or (member.phase is Phase.PROGRESSING and not member.stalled)
+        )
+        for since, name, what in busy[:_MAX_APPLICATION_ROWS]:
+            yield Row(f"  {format_duration(now - since)}  {mask(name)}", detail=mask(what))
+        if len(busy) > _MAX_APPLICATION_ROWS:
+            yield Row(f"  and {len(busy) - _MAX_APPLICATION_ROWS} more", style="dim")

@@ -1,0 +1,56 @@
+"""What `pyplay inventory` shows: the inventory with all variables that do not come from a play."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.inventory.export import InventoryView
+from pyplay.inventory.patterns import names_within
+from pyplay.inventory.varfiles import VarsFiles
+from pyplay.variables.facts import may_be_injected
+from pyplay.variables.store import UNEXPECTED_PREFIX
+
+if TYPE_CHECKING:
+    from pyplay.inventory.layers import Layer
+    from pyplay.run.project import Project
+
+
+def view_of(project: Project, *, export: bool) -> InventoryView:
+    """Return the view of the hosts within `--limit`. `export` keeps variables on their groups."""
+    limit = project.options.limit
+    hosts = names_within(project.inventory, limit, project.warn) if limit else None
+    plugins, files = project.vars_plugins, _playbook_vars(project)
+    return InventoryView(
+        project.inventory,
+        export=export or project.settings.inventory_export,
+        hosts=hosts,
+        playbook_vars=plugins.sources_for(project.inventory, [project.directory], files) if plugins else files,
+        inventory_vars=plugins.sources_for_inventory(project.inventory) if plugins else None,
+        extra_vars=project.extra_vars,
+        with_facts=partial(_with_facts, project),
+    )
+
+
+def _playbook_vars(project: Project) -> list[VarsFiles]:
+    """Return the `group_vars` and `host_vars` of the playbook directory, or nothing if the settings disable them."""
+    settings = project.settings
+    if not settings.reads_vars_files:
+        return []
+    files = VarsFiles(
+        project.directory,
+        vault=project.vault,
+        extensions=settings.yaml_valid_extensions,
+        on_warning=project.warn,
+        duplicates=settings.duplicate_dict_key,
+        merging=settings.hash_behaviour == "merge",
+    )
+    return [files]
+
+
+def _with_facts(project: Project, host: str, layers: list[Layer]) -> list[Layer]:
+    """Return `layers` with the cached facts of `host` added, in the same order of precedence as in a run."""
+    cached: Layer = project.store.layer("facts", host) if project.settings.inject_facts_as_vars else {}
+    facts = {name: cached[name] for name in cached if may_be_injected(name) and not name.startswith(UNEXPECTED_PREFIX)}
+    unexpected = {name: facts.pop(name) for name in list(facts) if UNEXPECTED_PREFIX + name in cached}
+    return [unexpected, *layers, facts]
