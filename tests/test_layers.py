@@ -117,7 +117,7 @@ ROOMS = {
     "plugins": ("tasks", "callbacks", "adapters", "isolation", "loading", "api"),
     "connection": ("ssh", "openssh", "login", "containers", "become"),
     "playset": ("argo", "sync", "rollout", "generators", "definition"),
-    "cli": ("commands", "playsets", "tools"),
+    "cli": ("commands", "tools"),
 }
 
 

@@ -183,7 +183,7 @@ PLACES = [
           "actions/fetch.py plugins/tasks/action_host.py plugins/api/connection_programs.py "
           "templating/lookups/password.py"),
     Place("a command's output: a listing, a packed module, a vault file, a report", NAMED,
-          "cli/commands/inventory.py cli/tools/module_files.py source/vault_files.py "
+          "cli/commands/inventory.py run/single_module.py source/vault_files.py "
           "report/atomic_files.py report/reporters/junit.py"),
     Place("PLAYBOOK.retry, the files of --tree, and a cache plugin's entries", AS_ANSIBLE,
           "run/retry_files.py report/reporters/tree.py plugins/api/ansible/plugins/cache/__init__.py "
@@ -223,7 +223,7 @@ PLACES = [
           "executor/cluster/app.py executor/cluster/files.py executor/cluster/session.py"),
     Place("the working files of ssh, workers and playsets, and cached bytecode", SCRATCH,
           "connection/openssh/askpass.py connection/openssh/log.py connection/openssh/transport.py variables/log.py "
-          "executor/send_inputs.py playset/sync/commands.py cli/playsets/project.py shipping/bytecode_cache.py"),
+          "executor/send_inputs.py playset/sync/commands.py playset/project.py shipping/bytecode_cache.py"),
 ]  # fmt: skip
 
 

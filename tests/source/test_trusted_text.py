@@ -9,7 +9,7 @@ from pyplay.source import text
 
 SOURCE = Path(text.__file__).parents[1]
 MARKING = re.compile(r"(?<!class )\b(?:Trusted|Secret|SelfReference|TemplateKey)\(")
-BEFORE_ANY_HOST = ("inventory/", "run/", "cli/tools/")
+BEFORE_ANY_HOST = ("inventory/", "run/")
 """This code reads only inventories and the command line."""
 
 REASONS = {
@@ -24,7 +24,7 @@ REASONS = {
         "plugins/api/ansible/plugins/inventory.py": 1, "variables/magic.py": 1, "tasks/projections.py": 2,
     },
     "a constant, a number or the name of a variable": {
-        "cli/playsets/project.py": 1, "playbook/fields.py": 1, "playbook/taskparse.py": 1,
+        "playset/project.py": 1, "playbook/fields.py": 1, "playbook/taskparse.py": 1,
         "templating/lookups/variables.py": 1, "templating/text_files.py": 1,
         "planning/lifecycle/triggers.py": 1, "plugins/api/templar.py": 1, "explain/place.py": 1,
     },

@@ -93,7 +93,6 @@ def _builtin_module_names() -> list[str]:
 
 def _module_entry(name: str) -> DocEntry:
     """Describe the built-in module `name`. The options of its action are merged with those of its host-side module."""
-
     action_options = action_table(name) or {}
     shipped = builtin_directory() / f"{action_options.get('extends', name)}.py"
     table = read_table(shipped) or {}
