@@ -7,11 +7,11 @@ import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.config.catalogue import BASE_SETTINGS
-from pyplay.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.config.setting_names import ansible_name
+from pyplay.config.catalogue import BASE_SETTINGS, all_rows
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from pyplay.config.setting import Setting
 
 DOCUMENT = Path(__file__).parents[1] / "docs/reference/settings.md"
@@ -19,8 +19,9 @@ MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_settings_document.
 
 
 def _names(row: Setting) -> str:
-    ini = [f"[{section}] {key}" for section, key in row.ini]
-    return "<br>".join(f"`{name}`" for name in (*row.env, *ini)) or "-"
+    env = ["env" if name == f"ANSIBLE_{row.name.upper()}" else f"`{name}`" for name in row.env]
+    ini = [f"`[{section}]`" if key == row.name else f"`[{section}] {key}`" for section, key in row.ini]
+    return ", ".join([*env, *ini]) or "-"
 
 
 def _shown(row: Setting) -> str:
@@ -31,21 +32,30 @@ def _shown(row: Setting) -> str:
     return f"`{text.replace('{{ANSIBLE_HOME}}', '~/.ansible')}`" if text else "-"
 
 
-def _line(name: str, row: Setting) -> str:
-    choices = f" ({', '.join(row.choices)})" if row.choices and len(row.choices) < 6 else ""
-    effect = f" *No effect on runs: {row.no_effect}.*" if row.no_effect else ""
-    return f"| {name} | {_shown(row)} | {_names(row)} | {row.doc}{choices}{effect} |"
+def _table(rows: Iterable[Setting]) -> str:
+    lines = ["| name | default | set by | description |", "|---|---|---|---|"]
+    for row in rows:
+        choices = f" ({', '.join(row.choices)})" if row.choices and len(row.choices) < 6 else ""
+        alias = f" ({row.ansible_name})" if row.ansible_name != row.name.upper() else ""
+        lines.append(f"| `{row.name}`{alias} | {_shown(row)} | {_names(row)} | {row.doc}{choices} |")
+    return "\n".join(lines)
 
 
 def tables() -> str:
     """Return the tables as Markdown."""
-    head = "| name | default | set by | description |\n|---|---|---|---|\n"
-    base = "\n".join(_line(f"`{ansible_name(row)}`", row) for row in BASE_SETTINGS)
-    chosen = {(option.type, option.plugin, option.name): option.rows[-1] for option in PLUGIN_OPTIONS}
-    plugins = "\n".join(
-        _line(f"{type_} {plugin} `{name}`", row) for (type_, plugin, name), row in sorted(chosen.items())
+    rows = sorted(all_rows(), key=lambda row: row.name)
+    install = [row for row in rows if "pyplay install" in row.no_effect]
+    ignored: dict[str, list[str]] = {}
+    for row in rows:
+        if row.no_effect and row not in install:
+            ignored.setdefault(row.no_effect, []).append(f"`{row.name}`")
+    reasons = "\n".join(f"| {', '.join(names)} | {reason} |" for reason, names in ignored.items())
+    return (
+        f"\n### For runs\n\n{_table(row for row in rows if row.own and not row.no_effect)}\n"
+        f"\n### For the `url` lookup\n\n{_table(row for row in rows if not row.own and not row.no_effect)}\n"
+        f"\n### For `pyplay install`\n\n{_table(install)}\n"
+        f"\n### Without effect\n\n| settings | why |\n|---|---|\n{reasons}\n"
     )
-    return f"\n## All settings\n\n{head}{base}\n\n## Options of plugins\n\n{head}{plugins}\n"
 
 
 def test_the_table_is_that_of_the_settings() -> None:

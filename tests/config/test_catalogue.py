@@ -13,7 +13,6 @@ import pytest
 from pyplay.config.catalogue import BASE_SETTINGS, Catalogue, all_rows, find_row
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.config.setting import SettingKind
-from pyplay.config.setting_names import ansible_name
 from pyplay.config.settings import load_settings
 
 KNOWN = Path(__file__).parent / "ansible_settings.json"
@@ -63,7 +62,7 @@ def test_a_setting_has_the_same_names_and_default_as_in_ansible(known: dict[str,
 
 
 def test_no_name_is_shared_by_accident() -> None:
-    names = [ansible_name(row) for row in BASE_SETTINGS]
+    names = [row.ansible_name for row in BASE_SETTINGS]
     assert len(names) == len(set(names))
     assert all(row.no_effect or row.own or row.name.startswith("lookup_url") for row in all_rows())
     options = [(option.type, option.plugin, option.name) for option in PLUGIN_OPTIONS]

@@ -12,7 +12,6 @@ import pytest
 
 from pyplay.config.catalogue import BASE_SETTINGS, Catalogue, plain_value
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.config.setting_names import ansible_name
 from pyplay.config.settings import load_settings
 
 FILES = sorted((Path(__file__).parent / "configurations").glob("*.cfg"))
@@ -78,7 +77,7 @@ def oracle_meaning(binaries: str, path: Path, place: Path) -> dict[str, Any]:
         [f"{binaries}/ansible-config", "dump", "-t", "all", "--only-changed", "-f", "json"],
         capture_output=True, check=True, env=_environ(str(project.parent / "home")), cwd=project,
     )  # fmt: skip
-    base = {ansible_name(row) for row in BASE_SETTINGS} - MERGED
+    base = {row.ansible_name for row in BASE_SETTINGS} - MERGED
     known = {f"{option.type}.{option.plugin}.{option.name}" for option in PLUGIN_OPTIONS} - ELSEWHERE
     found: dict[str, Any] = {}
     for entry in json.loads(done.stdout):

@@ -146,20 +146,15 @@ def test_a_config_of_another_user_is_warned_about(place: Path, name: str) -> Non
     assert not load(place, SUDO_UID="12345").warnings
 
 
-def test_unsupported_settings_warn_and_harmless_ones_are_only_listed(place: Path) -> None:
+def test_settings_without_effect_are_listed_if_they_differ_from_the_default(place: Path) -> None:
     table = [
-        Setting("harmful", SettingKind.INT, 1, "", ini=(("defaults", "harmful"),), no_effect="why", unmet=True),
+        Setting("in_file", SettingKind.INT, 1, "", ini=(("defaults", "in_file"),), no_effect="why"),
         Setting("harmless", SettingKind.INT, 1, "", env=("HARMLESS",), no_effect="why"),
-        Setting("as_ever", SettingKind.INT, 1, "", env=("AS_EVER",), no_effect="why", unmet=True),
+        Setting("as_ever", SettingKind.INT, 1, "", env=("AS_EVER",), no_effect="why"),
     ]
-    (place / "ansible.cfg").write_text("[defaults]\nforks = 3\nharmful = 2\n")
+    (place / "ansible.cfg").write_text("[defaults]\nforks = 3\nin_file = 2\n")
     found = read_settings(table, {"HARMLESS": "2", "AS_EVER": "1"}, str(place))
-    (warning,) = found.warnings
-    assert (warning.message, str(warning.origin)) == (
-        "[defaults] harmful has no effect: why",
-        f"{place}/ansible.cfg:3:1",
-    )
-    assert found.no_effect == ("[defaults] harmful", "HARMLESS")
+    assert (found.warnings, found.no_effect) == ((), ("[defaults] in_file", "HARMLESS"))
     assert load(place, ANSIBLE_NOCOWS="1").no_effect == ("ANSIBLE_NOCOWS",)
 
 

@@ -1,6 +1,6 @@
 """Look up any of Ansible's configuration settings by its Ansible name, with its value and where it was set.
 
-The catalogue joins three tables: our own settings, the *foreign* settings that only Ansible has, and the options of
+The catalogue joins three tables: our own settings, the third-party settings that only Ansible has, and the options of
 plugins. A *row* is one entry of such a table, a `Setting` object.
 
 A run itself reads only `Settings`. The catalogue is built on demand, for `pyplay config`, the `config` lookup and
@@ -19,9 +19,8 @@ from pyplay.config.plugin_settings import (
     read_plugin_rows,
 )
 from pyplay.config.setting import Setting, SettingKind
-from pyplay.config.setting_names import ansible_name
 from pyplay.config.settings import SETTINGS
-from pyplay.config.settings_load import read_settings
+from pyplay.config.settings_load import LoadedSettings, read_settings
 from pyplay.config.third_party_settings import THIRD_PARTY_SETTINGS, read_third_party
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import dataclass
@@ -35,7 +34,10 @@ if TYPE_CHECKING:
 
 DEFAULT = "default"
 BASE_SETTINGS: tuple[Setting, ...] = tuple(
-    sorted((*(row for row in SETTINGS if row.name not in PLUGIN_ONLY), *THIRD_PARTY_SETTINGS), key=ansible_name)
+    sorted(
+        (*(row for row in SETTINGS if row.name not in PLUGIN_ONLY), *THIRD_PARTY_SETTINGS),
+        key=lambda row: row.ansible_name,
+    )
 )
 """The settings that are not specific to a plugin, sorted by their Ansible names."""
 
@@ -70,7 +72,7 @@ class SettingValue:
 class Catalogue:
     """The values of all settings, given a run's own `settings`, environment and working directory.
 
-    Foreign settings are parsed on first use, so any method may raise OptionsError for an invalid value.
+    Third-party settings are parsed on first use, so any method may raise OptionsError for an invalid value.
     """
 
     def __init__(self, settings: Settings, environ: Mapping[str, str], cwd: str) -> None:
@@ -78,7 +80,7 @@ class Catalogue:
 
     def base(self) -> list[SettingValue]:
         """Return the settings that are not specific to a plugin, sorted by name."""
-        return [self._entry(ansible_name(row), row) for row in BASE_SETTINGS]
+        return [self._entry(row.ansible_name, row) for row in BASE_SETTINGS]
 
     def find(self, name: str) -> SettingValue | None:
         """Return the setting `name`, given as Ansible's name (`DEFAULT_FORKS`) or ours (`forks`), or None."""
@@ -103,17 +105,15 @@ class Catalogue:
         plugin = short_name(plugin)
         for option in PLUGIN_OPTIONS:
             if (option.type, option.plugin, option.name) == (type_, plugin, name):
-                return _from_variables(option.name, option.rows[-1], option.variables, variables) or self._option(
-                    option
-                )
+                return _from_variables(name, option.rows[-1], option.variables, variables) or self._option(option)
         return None
 
     def galaxy_servers(self) -> dict[str, list[SettingValue]]:
         """Return the options of each Galaxy server, in the order of `server_list`."""
-        return {server: self._server(server) for server in self._foreign.values["galaxy_server_list"] or ()}
+        return {server: self._server(server) for server in self._third_party.values["galaxy_server_list"] or ()}
 
     def _server(self, server: str) -> list[SettingValue]:
-        timeout = self._foreign.values["galaxy_server_timeout"]
+        timeout = self._third_party.values["galaxy_server_timeout"]
         rows = [
             Setting(
                 name,
@@ -133,11 +133,11 @@ class Catalogue:
         ]
 
     @cached_property
-    def _foreign(self) -> Any:
+    def _third_party(self) -> LoadedSettings:
         return read_third_party(self._environ, self._cwd)
 
     @cached_property
-    def _plugin_rows(self) -> Any:
+    def _plugin_rows(self) -> LoadedSettings:
         return read_plugin_rows(self._environ, self._cwd)
 
     def _option(self, option: PluginOption) -> SettingValue:
@@ -150,7 +150,7 @@ class Catalogue:
         if row.own:
             value, source = getattr(self._settings, row.name), self._settings.origins.get(row.name)
         else:
-            loaded = self._foreign if row.ansible else self._plugin_rows
+            loaded = self._third_party if row.ansible else self._plugin_rows
             if not row.ansible and row not in PLUGIN_ROWS:  # an option of a user or collection plugin
                 loaded = read_settings([row], self._environ, self._cwd, whole=False)
             value, source = loaded.values[row.name], loaded.origins.get(row.name)
@@ -166,7 +166,7 @@ class Catalogue:
 def find_row(name: str) -> Setting | None:
     """Return the setting `name`, which is either Ansible's name or our lower-case one."""
     for row in (*SETTINGS, *THIRD_PARTY_SETTINGS):
-        if name in (ansible_name(row), row.name) and (row.own or name == row.ansible):
+        if name in (row.ansible_name, row.name) and (row.own or name == row.ansible):
             return row
     return None
 
@@ -190,8 +190,4 @@ def _from_variables(name: str, row: Setting, names: tuple[str, ...], variables: 
 
 def all_rows() -> Iterator[Setting]:
     """Yield every row once, including plugin settings."""
-    seen: set[int] = set()
-    for row in (*BASE_SETTINGS, *(row for option in PLUGIN_OPTIONS for row in option.rows)):
-        if id(row) not in seen:
-            seen.add(id(row))
-            yield row
+    yield from dict.fromkeys((*BASE_SETTINGS, *(row for option in PLUGIN_OPTIONS for row in option.rows)))

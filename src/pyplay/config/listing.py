@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.config.catalogue import BASE_SETTINGS, all_rows, plain_value
 from pyplay.config.plugin_settings import PLUGIN_TYPES
 from pyplay.config.setting import SettingKind
-from pyplay.config.setting_names import ansible_name
 from pyplay.config.settings_load import OWN_SECTION
 from pyplay.remote.module_utils.no_log import MASK
 
@@ -49,7 +48,7 @@ def describe_settings(type_: str, plugins: Sequence[PluginOption]) -> dict[str, 
     """Describe each setting of `type_`: its value type, default, and the ini keys and variables that set it."""
     descriptions: dict[str, Any] = {}
     if type_ in (BASE_TYPE, ALL):
-        descriptions = {ansible_name(row): _describe_setting(row) for row in BASE_SETTINGS}
+        descriptions = {row.ansible_name: _describe_setting(row) for row in BASE_SETTINGS}
         descriptions["CONFIG_FILE"] = {"default": None, "type": "path"}  # `dump` has it, and tools look it up here
     options: dict[str, Any] = {}
     for option in plugins:

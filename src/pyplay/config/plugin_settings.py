@@ -4,12 +4,12 @@ For example, the option `port` of the `ssh` connection is our setting `remote_po
 setting for gets a `Setting` of its own here, with the reason why it has no effect.
 """
 
-# ruff: noqa: FBT003  # a setting's default is the third argument
+# ruff: noqa: FBT003  # a setting's default is given by position
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.setting import Setting, SettingKind
+from pyplay.config.setting import Setting, SettingKind, setting
 from pyplay.config.settings import SETTINGS
 from pyplay.config.settings_load import read_settings
 from pyplay.startup.dataclass import dataclass
@@ -46,20 +46,12 @@ _PASSWORDS = "pyplay answers SSH prompts itself"
 _ROWS = {row.name: row for row in SETTINGS}
 
 
-def _foreign(kind: SettingKind, default: Any, doc: str, no_effect: str, *, env: str = "", ini: str = "") -> Setting:
-    """Define a setting that exists only as a plugin option and is not part of `Settings`."""
-    section, _, key = ini.partition(".")
-    name = (env.removeprefix("ANSIBLE_") or key).lower()
-    return Setting(
-        name,
-        kind,
-        default,
-        doc,
-        env=(env,) if env else (),
-        ini=((section, key),) if ini else (),
-        no_effect=no_effect,
-        own=False,
-    )
+def _only(
+    path: str, name: str, default: object, doc: str, no_effect: str, *, variables: str = "", **options: Any
+) -> PluginOption:
+    """Define an option whose setting `name` is not part of `Settings`. `options` are those of `setting`."""
+    row: Setting = setting(default, doc, no_effect=no_effect, own=False, **options)
+    return _option(path, row.named(name), variables=variables)
 
 
 def _option(path: str, *rows: str | Setting, variables: str = "") -> PluginOption:
@@ -73,33 +65,32 @@ def _option(path: str, *rows: str | Setting, variables: str = "") -> PluginOptio
     return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{suffix}" for suffix in variables.split()))
 
 
-def _url(name: str, kind: SettingKind, default: Any, doc: str, variable_suffix: str = "") -> PluginOption:
+def _ssh(option: str, name: str, default: object, doc: str, no_effect: str = _SAME_CONNECTION) -> PluginOption:
+    """Define an option of the `ssh` connection that has no effect."""
+    ini = f"ssh_connection.{option}"
+    return _only(f"connection.ssh.{option}", name, default, doc, no_effect, ini=ini, variables=name)
+
+
+def _shell(option: str, name: str, default: object, doc: str, ini: str = "defaults") -> PluginOption:
+    """Define an option of the `sh` shell that has no effect."""
+    return _only(f"shell.sh.{option}", name, default, doc, _OWN_FILES, ini=ini, variables=name)
+
+
+def _url(option: str, default: object, doc: str, kind: SettingKind | None = None, suffix: str = "") -> PluginOption:
     """Define an option of the `url` lookup.
 
-    Its environment variable and host variable end in `variable_suffix`, which defaults to `name`.
+    Its environment variable and host variable end in `suffix`, which defaults to `option`.
     """
-    suffix = variable_suffix or name
-    key = "agent" if name == "http_agent" else name
-    row = _foreign(kind, default, doc, "", env=f"ANSIBLE_LOOKUP_URL_{suffix.upper()}", ini=f"url_lookup.{key}")
-    return _option(f"lookup.url.{name}", row, variables=f"lookup_url_{suffix}")
+    name, ini = f"lookup_url_{suffix or option}", f"url_lookup.{option.removeprefix('http_')}"
+    return _only(f"lookup.url.{option}", name, default, doc, "", ini=ini, kind=kind, variables=name)
 
 
 PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
     *(
-        option
+        _option(f"become.{method}.become_{what}", *names, variables=" ".join(names))
         for method in ("su", "sudo")
-        for option in (
-            _option(f"become.{method}.become_exe", "become_exe", f"{method}_exe", variables=f"become_exe {method}_exe"),
-            _option(
-                f"become.{method}.become_flags",
-                "become_flags",
-                f"{method}_flags",
-                variables=f"become_flags {method}_flags",
-            ),
-            _option(
-                f"become.{method}.become_user", "become_user", f"{method}_user", variables=f"become_user {method}_user"
-            ),
-        )
+        for what in ("exe", "flags", "user")
+        for names in [(f"become_{what}", f"{method}_{what}")]
     ),
     _option("become.su.become_pass", "become_pass", "su_pass", variables="become_password become_pass su_pass"),
     _option("become.su.prompt_l10n", "su_prompt_l10n", variables="su_prompt_l10n"),
@@ -147,18 +138,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         "connection.ssh.host_key_checking", "host_key_checking", variables="host_key_checking ssh_host_key_checking"
     ),
     _option("connection.ssh.pipelining", "pipelining", variables="pipelining ssh_pipelining"),
-    _option(
-        "connection.ssh.password_mechanism",
-        _foreign(
-            SettingKind.TEXT,
-            "ssh_askpass",
-            "How ssh is given a password.",
-            _PASSWORDS,
-            env="ANSIBLE_SSH_PASSWORD_MECHANISM",
-            ini="ssh_connection.password_mechanism",
-        ),
-        variables="ssh_password_mechanism",
-    ),
+    _ssh("password_mechanism", "ssh_password_mechanism", "ssh_askpass", "How ssh is given a password.", _PASSWORDS),
     _option("connection.ssh.pkcs11_provider", "pkcs11_provider", variables="ssh_pkcs11_provider"),
     _option("connection.ssh.port", "remote_port", variables="port ssh_port"),
     _option("connection.ssh.private_key_file", "private_key_file", variables="private_key_file ssh_private_key_file"),
@@ -170,144 +150,68 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
     ),
     _option("connection.ssh.reconnection_retries", "ssh_retries", variables="ssh_retries"),
     _option("connection.ssh.remote_user", "remote_user", variables="user ssh_user"),
-    *(
-        _option(
-            f"connection.ssh.{name}",
-            _foreign(
-                SettingKind.BOOL if name == "sftp_batch_mode" else SettingKind.TEXT,
-                default,
-                doc,
-                _SAME_CONNECTION,
-                env=f"ANSIBLE_{name.upper()}",
-                ini=f"ssh_connection.{name}",
-            ),
-            variables=name,
-        )
-        for name, default, doc in (
-            ("scp_executable", "scp", "The scp program."),
-            ("scp_extra_args", "", "Options for scp."),
-            ("sftp_batch_mode", True, "Run sftp in batch mode."),
-            ("sftp_executable", "sftp", "The sftp program."),
-            ("sftp_extra_args", "", "Options for sftp."),
-        )
-    ),
+    _ssh("scp_executable", "scp_executable", "scp", "The scp program."),
+    _ssh("scp_extra_args", "scp_extra_args", "", "Options for scp."),
+    _ssh("sftp_batch_mode", "sftp_batch_mode", True, "Run sftp in batch mode."),
+    _ssh("sftp_executable", "sftp_executable", "sftp", "The sftp program."),
+    _ssh("sftp_extra_args", "sftp_extra_args", "", "Options for sftp."),
     _option("connection.ssh.ssh_args", "ssh_args", variables="ssh_args"),
     _option("connection.ssh.ssh_common_args", "ssh_common_args", variables="ssh_common_args"),
     _option("connection.ssh.ssh_executable", "ssh_executable", variables="ssh_executable"),
     _option("connection.ssh.ssh_extra_args", "ssh_extra_args", variables="ssh_extra_args"),
     _option("connection.ssh.ssh_transfer_method", "ssh_transfer_method", variables="ssh_transfer_method"),
-    _option(
-        "connection.ssh.sshpass_prompt",
-        _foreign(
-            SettingKind.TEXT,
-            "",
-            "The prompt that sshpass waits for.",
-            _PASSWORDS,
-            env="ANSIBLE_SSHPASS_PROMPT",
-            ini="ssh_connection.sshpass_prompt",
-        ),
-        variables="sshpass_prompt",
-    ),
+    _ssh("sshpass_prompt", "sshpass_prompt", "", "The prompt that sshpass waits for.", _PASSWORDS),
     _option("connection.ssh.timeout", "timeout", variables="ssh_timeout"),
     _option("connection.ssh.use_tty", "ssh_use_tty", variables="ssh_use_tty"),
-    _option(
-        "connection.ssh.verbosity",
-        _foreign(
-            SettingKind.INT,
-            0,
-            "Verbosity of ssh.",
-            "errors already include ssh's last messages",
-            env="ANSIBLE_SSH_VERBOSITY",
-            ini="ssh_connection.verbosity",
-        ),
-        variables="ssh_verbosity",
-    ),
+    _ssh("verbosity", "ssh_verbosity", 0, "Verbosity of ssh.", "errors already include ssh's last messages"),
     _option("inventory.constructed.use_extra_vars", "inventory_use_extra_vars"),
     _option("inventory.generator.use_extra_vars", "inventory_use_extra_vars"),
-    _option(
+    _only(
         "inventory.script.always_show_stderr",
-        _foreign(
-            SettingKind.BOOL,
-            True,
-            "Show what an inventory script writes to standard error.",
-            "it is always shown, as a warning",
-            env="ANSIBLE_INVENTORY_PLUGIN_SCRIPT_STDERR",
-            ini="inventory_plugin_script.always_show_stderr",
-        ),
+        "inventory_plugin_script_stderr",
+        True,
+        "Show what an inventory script writes to standard error.",
+        "it is always shown, as a warning",
+        ini="inventory_plugin_script.always_show_stderr",
     ),
     _option("inventory.yaml.yaml_extensions", "inventory_yaml_extensions"),
-    _url("ca_path", SettingKind.TEXT, None, "File of trusted CA certificates."),
-    _url("ciphers", SettingKind.LIST, None, "Ciphers to offer."),
-    _url("follow_redirects", SettingKind.TEXT, "urllib2", "Which redirects are followed."),
-    _url("force", SettingKind.BOOL, False, "Bypass HTTP caches."),
-    _url("force_basic_auth", SettingKind.BOOL, False, "Send user and password with the first request."),
-    _url("http_agent", SettingKind.TEXT, "ansible-httpget", "The User-Agent header.", variable_suffix="agent"),
-    _url("timeout", SettingKind.FLOAT, 10, "Server timeout in seconds."),
-    _url("unix_socket", SettingKind.TEXT, None, "Socket to connect to."),
+    _url("ca_path", None, "File of trusted CA certificates."),
+    _url("ciphers", None, "Ciphers to offer.", SettingKind.LIST),
+    _url("follow_redirects", "urllib2", "Which redirects are followed."),
+    _url("force", False, "Bypass HTTP caches."),
+    _url("force_basic_auth", False, "Send user and password with the first request."),
+    _url("http_agent", "ansible-httpget", "The User-Agent header.", suffix="agent"),
+    _url("timeout", 10, "Server timeout in seconds.", SettingKind.FLOAT),
+    _url("unix_socket", None, "Socket to connect to."),
     _url(
         "unredirected_headers",
-        SettingKind.LIST,
         None,
         "Headers to drop when following a redirect.",
-        variable_suffix="unredir_headers",
+        SettingKind.LIST,
+        suffix="unredir_headers",
     ),
-    _url(
-        "use_gssapi",
-        SettingKind.BOOL,
+    _url("use_gssapi", False, "Authenticate with GSSAPI. That is not supported, so the lookup then fails."),
+    _url("use_netrc", True, "Take user and password from ~/.netrc."),
+    _shell("admin_users", "admin_users", ("root", "toor"), "Users who can read all files."),
+    _shell("common_remote_group", "common_remote_group", None, "Group shared by the login user and the become user."),
+    _shell(
+        "world_readable_temp",
+        "shell_allow_world_readable_temp",
         False,
-        "Authenticate with GSSAPI. That is not supported, so the lookup then fails.",
-    ),
-    _url("use_netrc", SettingKind.BOOL, True, "Take user and password from ~/.netrc."),
-    *(
-        _option(
-            f"shell.sh.{name}",
-            _foreign(kind, default, doc, _OWN_FILES, env=env, ini=f"defaults.{key}"),
-            variables=variable,
-        )
-        for name, kind, default, doc, env, key, variable in (
-            (
-                "admin_users",
-                SettingKind.LIST,
-                ("root", "toor"),
-                "Users who can read all files.",
-                "ANSIBLE_ADMIN_USERS",
-                "admin_users",
-                "admin_users",
-            ),
-            (
-                "common_remote_group",
-                SettingKind.TEXT,
-                None,
-                "Group shared by the login user and the become user.",
-                "ANSIBLE_COMMON_REMOTE_GROUP",
-                "common_remote_group",
-                "common_remote_group",
-            ),
-            (
-                "world_readable_temp",
-                SettingKind.BOOL,
-                False,
-                "Make temporary files world-readable.",
-                "ANSIBLE_SHELL_ALLOW_WORLD_READABLE_TEMP",
-                "allow_world_readable_tmpfiles",
-                "shell_allow_world_readable_temp",
-            ),
-        )
+        "Make temporary files world-readable.",
+        "defaults.allow_world_readable_tmpfiles",
     ),
     _option("shell.sh.async_dir", "async_dir", variables="async_dir"),
     _option("shell.sh.remote_tmp", "remote_tmp", variables="remote_tmp"),
     _option("shell.sh.system_tmpdirs", "system_tmpdirs", variables="system_tmpdirs"),
     _option("vars.host_group_vars._valid_extensions", "yaml_valid_extensions"),
-    _option(
+    _only(
         "vars.host_group_vars.stage",
-        _foreign(
-            SettingKind.TEXT,
-            None,
-            "When vars files are read.",
-            "vars files are read when a host needs them",
-            env="ANSIBLE_VARS_PLUGIN_STAGE",
-            ini="vars_host_group_vars.stage",
-        ),
+        "vars_plugin_stage",
+        None,
+        "When vars files are read.",
+        "vars files are read when a host needs them",
+        ini="vars_host_group_vars.stage",
     ),
 )
 """Every plugin option that can be configured, grouped by type and plugin."""

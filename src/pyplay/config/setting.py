@@ -7,6 +7,8 @@ from typing import Any
 
 from pyplay.startup.dataclass import dataclass
 
+SYSTEM_DIRECTORY = "/usr/share/ansible"
+
 
 class SettingKind(StrEnum):
     """The type of a setting, which determines how its text is parsed."""
@@ -23,6 +25,14 @@ class SettingKind(StrEnum):
     VERSION = "version"  # three numbers
 
 
+_KINDS: dict[type, SettingKind] = {
+    bool: SettingKind.BOOL,
+    int: SettingKind.INT,
+    float: SettingKind.FLOAT,
+    tuple: SettingKind.LIST,
+}
+
+
 @dataclass(eq=False, slots=True)
 class Setting:
     """The definition of one setting, also called a *row* of the settings table.
@@ -34,8 +44,7 @@ class Setting:
         env: The environment variables that set it. The last one that is set wins.
         ini: The (section, key) pairs that set it in ansible.cfg. The last one that is set wins.
         no_effect: Why the setting has no effect in pyplay, or "" if it has one.
-        unmet: Whether pyplay ignores it although that could affect the hosts. If so, users who set it are warned.
-        ansible: Its name in Ansible, if that cannot be derived from `name`.
+        ansible: Its name in Ansible, if that is not `name` in upper case.
         variables: The host variables that override it.
         own: Whether it is one of pyplay's own settings. If not, there is no `PYPLAY_*` variable or `[pyplay]` key.
         secret: Whether its value must be hidden in output.
@@ -49,7 +58,6 @@ class Setting:
     ini: tuple[tuple[str, str], ...] = ()
     choices: tuple[str, ...] = ()
     no_effect: str = ""
-    unmet: bool = False
     ansible: str = ""
     variables: tuple[str, ...] = ()
     own: bool = True
@@ -57,11 +65,25 @@ class Setting:
 
     def __set_name__(self, owner: type, name: str) -> None:
         """Name the setting after the class attribute that it is assigned to."""
-        self.name = name
+        self.named(name)
+
+    def named(self, name: str) -> Setting:
+        """Give a row that `setting` has made its name, fill that in where its other names omit it, and return it."""
+        self.name, upper = name, name.upper()
+        self.env = tuple([variable.replace("*", upper) for variable in self.env])
+        self.ini = tuple([(section, key or name) for section, key in self.ini])
+        self.ansible = self.ansible.replace("*", upper)
+        self.variables = tuple([variable.replace("*", name) for variable in self.variables])
+        return self
 
     def __get__(self, instance: object, owner: type) -> Any:
         """Return the row when read from the class, or the default when read from an instance without a value."""
         return self if instance is None else self.default
+
+    @property
+    def ansible_name(self) -> str:
+        """The name that `ansible-config` shows and `lookup('config')` accepts, such as DEFAULT_FORKS for `forks`."""
+        return self.ansible or self.name.upper()
 
     @property
     def own_env(self) -> str:
@@ -70,58 +92,43 @@ class Setting:
 
 
 def setting(
-    default: Any,
+    default: object,
     doc: str,
     *,
-    env: str = "",
-    ini: str = "",
+    ini: str = "defaults",
+    env: str = "ANSIBLE_*",
+    variables: str = "",
     kind: SettingKind | None = None,
     choices: str = "",
-    no_effect: str = "",
-    unmet: str = "",
-    variables: str = "",
-    secret: bool = False,
+    **fields: Any,
 ) -> Any:
-    """Define a setting in the body of `Settings`. It gets its name from the attribute that it is assigned to.
+    """Define a setting. In the body of `Settings`, it gets its name from the attribute that it is assigned to.
 
-    `env`, `ini` (`section.key`) and `variables` (host variables) each hold names separated by spaces. The last name
-    that is set wins.
-
-    If pyplay ignores the setting, give the reason in one of two arguments. Use `no_effect` if ignoring the setting is
-    harmless, and `unmet` if users must be warned.
+    `ini`, `env` and `variables` (host variables) each hold names separated by spaces. The last name that is set wins.
+    An entry of `ini` is `section.key`, or only the section if the key is the setting's name. Elsewhere, and in
+    `ansible`, a `*` stands for that name. `kind` follows from `default` or `choices`, unless it is given. `fields` are
+    further attributes of `Setting`.
     """
     return Setting(
         "",
-        kind or (SettingKind.CHOICE if choices else _kind_of(default)),
+        kind or (SettingKind.CHOICE if choices else _KINDS.get(type(default), SettingKind.TEXT)),
         default,
         doc,
         tuple(env.split()),
-        tuple([_section_and_key(dotted_name) for dotted_name in ini.split()]),
+        tuple([(section, key) for entry in ini.split() for section, _, key in [entry.partition(".")]]),
         tuple(choices.split()),
-        no_effect or unmet,
-        bool(unmet),
         variables=tuple(variables.split()),
-        secret=secret,
+        **fields,
     )
 
 
-def table_of(settings: type) -> tuple[Setting, ...]:
-    """Return the rows that the class passed as `settings` declares with `setting()`."""
-    return tuple(row for row in vars(settings).values() if isinstance(row, Setting))
+def own_setting(default: object, doc: str, **options: Any) -> Any:
+    """Define a setting that Ansible does not have."""
+    return setting(default, doc, ini="", env="", **options)
 
 
-def _section_and_key(dotted_name: str) -> tuple[str, str]:
-    section, _, key = dotted_name.partition(".")
-    return section, key
-
-
-def _kind_of(default: Any) -> SettingKind:
-    for type_, kind in (
-        (bool, SettingKind.BOOL),
-        (int, SettingKind.INT),
-        (float, SettingKind.FLOAT),
-        (tuple, SettingKind.LIST),
-    ):
-        if isinstance(default, type_):
-            return kind
-    return SettingKind.TEXT
+def plugin_path(kind: str, doc: str, *, ansible: str = "", **options: Any) -> Any:
+    """Define the search path for the plugins that are kept in directories named `kind`."""
+    paths = f"{{{{ANSIBLE_HOME}}}}/plugins/{kind}", f"{SYSTEM_DIRECTORY}/plugins/{kind}"
+    ansible = ansible or f"DEFAULT_{kind.upper()}_PLUGIN_PATH"
+    return setting(paths, doc, kind=SettingKind.PATHS, ansible=ansible, **options)

@@ -17,7 +17,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean, shell_word
 from pyplay.source import inputs
 from pyplay.source.booleans import read_boolean
-from pyplay.source.decoding import INI_COMMENT, decode_utf8
+from pyplay.source.decoding import INI_COMMENT, decode, decode_utf8
 from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.patterns import late_pattern
@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 OWN_SECTION = "pyplay"
 _MACRO = late_pattern(r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}")
 _VERSION = late_pattern(r"\d{1,4}\.\d{1,4}\.\d{1,4}")
+_DELIMITER = late_pattern(r"[=:]")
 _VARIABLE = late_pattern(r"\$(?:\{(\w+)\}|(\w+))")
 
 
@@ -82,8 +83,6 @@ def read_settings(
             loaded.origins[row.name] = source
             if row.no_effect and value != row.default:
                 no_effect.append(source)
-                if row.unmet:
-                    warnings.append(_no_effect_warning(row, source, path))
         if row.name == "home":
             parser.home = value
     if whole:
@@ -156,17 +155,6 @@ def _world_writable_warning(path: str, directory: str) -> Diagnostic:
     )
 
 
-def _no_effect_warning(row: Setting, source: str, path: str | None) -> Diagnostic:
-    place, length = _locate_source(source, path)
-    return Diagnostic(
-        "setting-without-effect",
-        f"{source} has no effect: {row.no_effect}",
-        place,
-        length=length,
-        severity=Severity.WARNING,
-    )
-
-
 def _deprecated_settings(
     environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], path: str | None
 ) -> Iterator[Diagnostic]:
@@ -181,13 +169,11 @@ def _deprecated_settings(
 
 
 def _invalid_value_error(row: Setting, error: InvalidValueError, path: str | None) -> Diagnostic:
-    from pyplay.config.setting_names import ansible_name  # noqa: PLC0415  # only needed for errors
-
     place, length = _locate_source(error.source, path)
     remark = "inline comments start with ';', not '#'" if place and " #" in error.text else ""
     return Diagnostic(
         "bad-setting",
-        f"the setting {ansible_name(row)} has an invalid value: {error}",
+        f"the setting {row.ansible_name} has an invalid value: {error}",
         place,
         length=length,
         help=error.help or remark,
@@ -198,10 +184,23 @@ def _locate_source(source: str, path: str | None) -> tuple[Origin | None, int]:
     """Return the origin and length of the key that `source` names, or (None, 0) for an environment variable."""
     if path is None or not source.startswith("["):
         return None, 0
-    from pyplay.config.places import find_key  # noqa: PLC0415  # only needed for errors
-
     section, _, key = source[1:].partition("] ")
     return find_key(path, section, key)
+
+
+def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
+    """Return the origin and length of `key` (in lower case) in `[section]` of the file at `path`.
+
+    If the key occurs several times, the last occurrence counts. If it is missing, the origin has no line and the length
+    is 0.
+    """
+    origin, current = Origin(path), ""
+    for number, line in enumerate(decode(inputs.read_bytes(path), path).split("\n"), 1):
+        if line.startswith("["):
+            current = line[1:].split("]")[0]
+        elif current == section and _DELIMITER.split(line, maxsplit=1)[0].strip().lower() == key:
+            origin = Origin(path, number, len(line) - len(line.lstrip()) + 1)
+    return origin, len(key) if origin.line else 0
 
 
 def read_config(path: str) -> dict[str, dict[str, str]]:

@@ -6,8 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.config.catalogue import all_rows
-from pyplay.config.places import find_key
-from pyplay.config.settings_load import OWN_SECTION, read_config
+from pyplay.config.settings_load import OWN_SECTION, find_key, read_config
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.config.catalogue import BASE_SETTINGS, Catalogue, from_variables, plain_value
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES
-from pyplay.config.setting_names import ansible_name
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import inputs
@@ -106,7 +105,7 @@ def _report_missing(name: str, plugin: str | None, on_missing: str, call: Lookup
         return
     message = f"lookup 'config': No config definition exists for {name!r}" + (f" of {plugin}" if plugin else "")
     suggestion = nearest(
-        name, [ansible_name(row) for row in BASE_SETTINGS] + [row.name for row in BASE_SETTINGS if row.own]
+        name, [row.ansible_name for row in BASE_SETTINGS] + [row.name for row in BASE_SETTINGS if row.own]
     )
     hint = f"did you mean {suggestion}?" if suggestion else ""
     if on_missing == "warn":
