@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import operator
 import re
-from functools import total_ordering
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.semver import sort_key
@@ -97,61 +96,17 @@ def parse_semver(text: str) -> tuple[Any, ...]:
     return sort_key(*match.groups())
 
 
-_PEP440 = late_pattern(
-    r"""v?(?:(?P<epoch>\d+)!)?(?P<release>\d+(?:\.\d+)*)
-    (?:[-_.]?(?P<pre>alpha|a|beta|b|preview|pre|c|rc)[-_.]?(?P<pre_n>\d+)?)?
-    (?P<post>-(?P<post_dash>\d+)|[-_.]?(?:post|rev|r)[-_.]?(?P<post_n>\d+)?)?
-    (?P<dev>[-_.]?dev[-_.]?(?P<dev_n>\d+)?)?
-    (?:\+(?P<local>[a-z0-9]+(?:[-_.][a-z0-9]+)*))?""",
-    re.VERBOSE | re.ASCII,
-)
-_STAGES = {"alpha": "a", "beta": "b", "preview": "rc", "pre": "rc", "c": "rc"}
+def parse_pep440(text: str) -> object:
+    """Return a Python version, which can be compared with others. Source: PEP 440."""
+    from packaging.version import InvalidVersion, Version  # noqa: PLC0415  # few playbooks compare such versions
 
-
-@total_ordering
-class _Extreme:
-    """A value that sorts before (-1) or after (1) all others."""
-
-    def __init__(self, side: int) -> None:
-        self.side = side
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Extreme) and other.side == self.side
-
-    def __lt__(self, other: object) -> bool:
-        return self.side < (other.side if isinstance(other, _Extreme) else 0)
-
-    def __hash__(self) -> int:
-        return hash(self.side)
-
-
-_FIRST, _LAST = _Extreme(-1), _Extreme(1)
-
-
-def parse_pep440(text: str) -> tuple[Any, ...]:
-    """Return a sort key for a Python version. Source: PEP 440, "Summary of permitted suffixes"."""
-    match = _PEP440.fullmatch(text.strip().lower())
-    if match is None:
+    try:
+        return Version(text)
+    except InvalidVersion as error:
         raise FilterError(
             f"{short_repr(text)} is not a PEP 440 version",
             help="write a version such as 1.2, 1.2rc1, 1.2.post1 or 1.2.dev3",
-        )
-    release = [int(part) for part in match["release"].split(".")]
-    while len(release) > 1 and release[-1] == 0:
-        release.pop()
-    post: Any = int(match["post_dash"] or match["post_n"] or 0) if match["post"] else _FIRST
-    dev: Any = int(match["dev_n"] or 0) if match["dev"] else _LAST
-    pre: Any = _LAST
-    if match["pre"]:
-        pre = (_STAGES.get(match["pre"], match["pre"]), int(match["pre_n"] or 0))
-    elif match["dev"] and not match["post"]:
-        pre = _FIRST
-    local: Any = _FIRST
-    if match["local"]:
-        local = tuple(
-            (1, int(part), "") if part.isdigit() else (0, 0, part) for part in re.split(r"[-_.]", match["local"])
-        )
-    return (int(match["epoch"] or 0), tuple(release), pre, post, dev, local)
+        ) from error
 
 
 PARSERS: Mapping[str, Callable[[str], Any]] = {
