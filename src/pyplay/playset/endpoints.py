@@ -6,13 +6,11 @@ import json
 import os
 import re
 import time
-import urllib.error
-from http.client import HTTPException
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.errors import ContentError
 from pyplay.content.network.download import chunks
-from pyplay.content.network.transport import Transport
+from pyplay.content.network.transport import CONNECTION_ERRORS, StatusError, Transport, cause_of
 from pyplay.content.network.urls import display_url
 from pyplay.content.network.web import HttpWeb
 from pyplay.playset.definition.parse import seconds
@@ -87,15 +85,15 @@ class Endpoint:
                     answer += chunk
                     if len(answer) > MAX_RESPONSE_BYTES:
                         break
-        except urllib.error.HTTPError as error:
-            error.close()
-            hint = "check the token" if error.code in (401, 403) else "check `url` and the server's log"
-            raise self._error(f"{server} returned status {error.code}", hint) from error
+        except StatusError as error:
+            error.response.close()
+            hint = "check the token" if error.status in (401, 403) else "check `url` and the server's log"
+            raise self._error(f"{server} returned status {error.status}", hint) from error
         except ContentError as error:
             diagnostic = error.diagnostics[0]
             raise self._error(re.sub(r"https?://\S+", lambda _: server, diagnostic.message), diagnostic.help) from error
-        except (OSError, HTTPException) as error:
-            reason = str(getattr(error, "reason", error))[:200]
+        except CONNECTION_ERRORS as error:
+            reason = str(cause_of(error))[:200]
             raise self._error(f"{server} did not answer: {reason}", "check `url`, or raise `timeout`") from error
         return bytes(answer)
 

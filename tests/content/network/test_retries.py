@@ -1,13 +1,13 @@
 """GitHub's secondary rate limit, as its documentation describes it."""
 
 import io
-import urllib.error
-from email.message import Message
 
 import pytest
+from urllib3 import HTTPResponse
 
 from pyplay.content.errors import ContentError
 from pyplay.content.network.retries import RetryPolicy
+from pyplay.content.network.transport import StatusError
 
 URL = "https://api.example/pulls"
 LIMITED = b'{"message": "You have exceeded a secondary rate limit."}'
@@ -15,10 +15,8 @@ LIMITED = b'{"message": "You have exceeded a secondary rate limit."}'
 
 def waits_and_error(status, body, **headers):
     def request():
-        message = Message()
-        for name, value in {"X-RateLimit-Remaining": "4200", **headers}.items():
-            message[name.replace("_", "-")] = value
-        raise urllib.error.HTTPError(URL, status, "", message, io.BytesIO(body))
+        sent = {name.replace("_", "-"): value for name, value in {"X-RateLimit-Remaining": "4200", **headers}.items()}
+        raise StatusError(HTTPResponse(io.BytesIO(body), sent, status, preload_content=False))
 
     waits = []
     with pytest.raises(ContentError) as raised:

@@ -22,8 +22,10 @@ from pyplay.content.network.retries import SlowError
 from pyplay.content.network.urls import display_url
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator
+    from collections.abc import Callable, Generator, Iterator, Mapping
     from pathlib import Path
+
+    from urllib3 import BaseHTTPResponse
 
 CHUNK = 1 << 18
 MIN_BYTES_PER_SECOND = 1 << 10
@@ -63,7 +65,7 @@ class Download:
         self._validator = ""
         self._resume_file.unlink(missing_ok=True)
 
-    def receive(self, response: Any, *, timeout: float, clock: Callable[[], float]) -> None:
+    def receive(self, response: BaseHTTPResponse, *, timeout: float, clock: Callable[[], float]) -> None:
         """Write the body of `response` to the file. Raises IncompleteRead if the body ends too early."""
         start, total = self._parse_range(response)
         if total is not None and total > self._max_bytes:
@@ -93,19 +95,17 @@ class Download:
         self._resume_file.unlink(missing_ok=True)
         return str(self._digest.hexdigest())
 
-    def _parse_range(self, response: Any) -> tuple[int, int | None]:
+    def _parse_range(self, response: BaseHTTPResponse) -> tuple[int, int | None]:
         """Return the file offset at which `response` begins, and the file's total size, or None if unknown."""
-        length = response.headers.get("Content-Length", "")
-        count = int(length) if length.isascii() and length.isdecimal() and len(length) < 19 else None
         if response.status != 206:
-            return 0, count
+            return 0, response.length_remaining
         match = _CONTENT_RANGE.fullmatch(response.headers.get("Content-Range", ""))
         if match is None or int(match[1]) != self.size or int(match[2]) + 1 != int(match[3]):
             self.discard_resume_state()
             raise http.client.HTTPException("the server sent a different range than requested")
         return int(match[1]), int(match[3])
 
-    def _save_validator(self, response: Any) -> None:
+    def _save_validator(self, response: BaseHTTPResponse) -> None:
         self._validator = _validator_of(response.headers)
         if self._validator:
             self._resume_file.write_text(json.dumps({"url": self._url, "validator": self._validator}))
@@ -137,7 +137,11 @@ def _translating_disk_errors(path: Path) -> Generator[None]:
 
 
 def chunks(
-    response: Any, *, timeout: float, clock: Callable[[], float] = time.monotonic, total: float = float("inf")
+    response: BaseHTTPResponse,
+    *,
+    timeout: float,
+    clock: Callable[[], float] = time.monotonic,
+    total: float = float("inf"),
 ) -> Iterator[bytes]:
     """Yield the response body in chunks.
 
@@ -158,17 +162,17 @@ def chunks(
             raise SlowError(f"it takes more than {total:.0f} seconds")
 
 
-def _validator_of(headers: Any) -> str:
+def _validator_of(headers: Mapping[str, str]) -> str:
     """Return a strong validator from response `headers`, or "" if there is none.
 
     That is a strong ETag, or else a `Last-Modified` time that is at least 60 seconds older than the response.
     """
-    tag = str(headers.get("ETag", ""))
+    tag = headers.get("ETag", "")
     if tag.startswith('"') and tag.isascii() and tag.isprintable():
         return tag
-    changed = str(headers.get("Last-Modified", ""))
+    changed = headers.get("Last-Modified", "")
     try:
-        age = parsedate_to_datetime(str(headers.get("Date", ""))) - parsedate_to_datetime(changed)
+        age = parsedate_to_datetime(headers.get("Date", "")) - parsedate_to_datetime(changed)
     except (ValueError, TypeError, OverflowError):
         return ""
     return changed if age.total_seconds() >= 60 and changed.isprintable() else ""

@@ -2,6 +2,8 @@
 
 Source: RFC 9110, section 10.2.3 (Retry-After, in seconds or as a date); GitHub's documentation, "Rate limits for the
 REST API". The CDN in front of galaxy.ansible.com answers 520 to a client that asks too often.
+
+urllib3's `Retry` is not used, because it ends with the headers, and so cannot repeat or resume a body that breaks off.
 """
 
 from __future__ import annotations
@@ -10,19 +12,19 @@ import http.client
 import socket
 import ssl
 import time
-import urllib.error
-import urllib.request
 from contextlib import closing
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, TypeVar
 
 from pyplay.content.errors import ContentError, NotFoundError
+from pyplay.content.network.transport import CONNECTION_ERRORS, StatusError, cause_of, proxy_for
 from pyplay.content.network.urls import display_url, host_key, origin_of_url
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from email.message import Message
+    from collections.abc import Callable, Mapping
+
+    from urllib3 import BaseHTTPResponse
 
 _T = TypeVar("_T")
 ATTEMPTS, RATE_LIMITED_ATTEMPTS = 5, 8  # without Retry-After, the waits add up to 15 s and 127 s
@@ -57,16 +59,19 @@ class RetryPolicy:
         while True:
             try:
                 return request()
-            except urllib.error.HTTPError as error:
-                with closing(error):
-                    requested_wait = self._requested_wait(error.headers)
-                    if requested_wait is None and _is_secondary_limit(error):
+            except StatusError as error:
+                with closing(error.response) as response:
+                    requested_wait = self._requested_wait(response.headers)
+                    if requested_wait is None and _is_secondary_limit(response):
                         requested_wait = _SECONDARY_LIMIT_WAIT * 2**failures
-                if error.code in _RATE_LIMIT_STATUSES or (error.code == 403 and requested_wait is not None):
-                    failure, attempts = _rate_limit_error(url, error.code), RATE_LIMITED_ATTEMPTS
+                if error.status in _RATE_LIMIT_STATUSES or (error.status == 403 and requested_wait is not None):
+                    failure, attempts = _rate_limit_error(url, error.status), RATE_LIMITED_ATTEMPTS
                 else:
-                    failure, attempts = _status_error(url, error.code), ATTEMPTS * (error.code in _RETRYABLE_STATUSES)
-            except (OSError, http.client.HTTPException) as error:
+                    failure, attempts = (
+                        _status_error(url, error.status),
+                        ATTEMPTS * (error.status in _RETRYABLE_STATUSES),
+                    )
+            except CONNECTION_ERRORS as error:
                 failure, attempts, requested_wait = _connection_error(url, error), ATTEMPTS * _is_retryable(error), None
             if bytes_done() >= last_bytes_done + _MIN_PROGRESS_BYTES:
                 failures, last_bytes_done = 0, bytes_done()
@@ -82,7 +87,7 @@ class RetryPolicy:
             raise ContentError.of("busy", message, help="try again later")
         return wait
 
-    def _requested_wait(self, headers: Message) -> float | None:
+    def _requested_wait(self, headers: Mapping[str, str]) -> float | None:
         """Return the seconds that a response asks the client to wait, or None if it does not say."""
         text, reset = (headers.get(name, "").strip() for name in ("Retry-After", "X-RateLimit-Reset"))
         if not text and headers.get("X-RateLimit-Remaining") == "0" and reset.isascii() and reset.isdecimal():
@@ -95,23 +100,17 @@ class RetryPolicy:
             return None
 
 
-def _is_secondary_limit(error: urllib.error.HTTPError) -> bool:
+def _is_secondary_limit(response: BaseHTTPResponse) -> bool:
     """Whether the response is GitHub's secondary rate limit, which only its text may reveal."""
     try:
-        return error.code in {403, 429} and b"secondary rate limit" in error.read1(4096).lower()
-    except (OSError, http.client.HTTPException):
+        return response.status in {403, 429} and b"secondary rate limit" in response.read1(4096).lower()
+    except CONNECTION_ERRORS:
         return False
-
-
-def _unwrap(error: BaseException) -> BaseException:
-    """Return the underlying error that urllib wrapped."""
-    reason = getattr(error, "reason", None)
-    return reason if isinstance(reason, BaseException) else error
 
 
 def _is_retryable(error: BaseException) -> bool:
     """Whether a retry may help. It cannot help with certificate errors, unknown host names or closed ports."""
-    reason = _unwrap(error)
+    reason = cause_of(error)
     if isinstance(reason, ssl.SSLError):
         return isinstance(reason, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or str(reason.reason) in _TLS_EOF_REASONS
     if isinstance(reason, (ConnectionRefusedError, http.client.InvalidURL, http.client.UnknownProtocol)):
@@ -122,7 +121,7 @@ def _is_retryable(error: BaseException) -> bool:
 
 
 def _connection_error(url: str, error: BaseException) -> ContentError:
-    reason = _unwrap(error)
+    reason = cause_of(error)
     if isinstance(reason, ssl.SSLCertVerificationError):
         message = f"the certificate of {host_key(url)} is not trusted: {reason.verify_message}"
         return ContentError.of("tls", message, help="set SSL_CERT_FILE to its CA certificate")
@@ -131,7 +130,7 @@ def _connection_error(url: str, error: BaseException) -> ContentError:
         return ContentError.of("tls", message, help="check the port: https needs a server with TLS")
     message = f"cannot fetch {display_url(url)}: {_describe(reason)}"
     scheme = origin_of_url(url)[0]
-    if scheme in urllib.request.getproxies() and not urllib.request.proxy_bypass(host_key(url)):
+    if proxy_for(url):
         hint = f"the request went to the proxy in {scheme}_proxy: check it, or add the server to no_proxy"
         return ContentError.of("unreachable", message, help=hint)
     return ContentError.of("unreachable", message, help="check the address, and that the server is running")

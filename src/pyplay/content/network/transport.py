@@ -1,25 +1,45 @@
 """Send one HTTP request, handling TLS, proxies and redirects.
 
 A redirect never downgrades https to http, and credentials are sent only to the server that they belong to.
+
+urllib3 makes each request, but does not follow redirects. It would follow one to http, read the redirect's body however
+long that is, and keep the first URL's proxy.
 """
 
 from __future__ import annotations
 
+import http.client
 import ssl
-import urllib.error
-import urllib.request
+import threading
+from base64 import b64encode
 from typing import TYPE_CHECKING, Any
+from urllib.parse import unquote, urlsplit
+from urllib.request import getproxies, proxy_bypass
+
+import urllib3
+from urllib3.exceptions import HTTPError, InsecureRequestWarning, LocationValueError
 
 from pyplay.content.errors import ContentError
 from pyplay.content.network.urls import checked_url, display_url, may_send_secrets, origin_of_url, resolve_link
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from urllib3 import BaseHTTPResponse
+
 MAX_REDIRECTS = 5
-_REDIRECTS = frozenset({301, 302, 303, 307, 308})
+CONNECTION_ERRORS = (OSError, HTTPError, http.client.HTTPException)
+"""What a request, or the reading of its response, raises if the connection fails. See `cause_of`."""
 _SECRET_HEADERS = frozenset({"authorization", "proxy-authorization", "cookie"})
+_HEADERS = {"User-Agent": "pyplay", "Accept-Encoding": "identity", "Connection": "close"}
+
+
+class StatusError(Exception):
+    """A server answered with a status other than 2xx. Whoever handles the error closes `response`."""
+
+    def __init__(self, response: BaseHTTPResponse) -> None:
+        super().__init__(response.status)
+        self.response, self.status = response, response.status
 
 
 class Transport:
@@ -27,15 +47,16 @@ class Transport:
 
     def __init__(self, timeout: float, *, verify: bool, https_only: bool) -> None:
         self._timeout, self._verify, self._https_only = timeout, verify, https_only
+        self._thread = threading.local()
 
-    def open(self, url: str, headers: Mapping[str, str], authorization: Callable[[str], str]) -> Any:
+    def open(self, url: str, headers: Mapping[str, str], authorization: Callable[[str], str]) -> BaseHTTPResponse:
         """GET `url`, follow redirects, and return the response.
 
         Secret `headers`, such as Authorization, are sent only to the server of `url`. If a request then has no
         Authorization header, `authorization` is called with the request's URL. It returns the header's value, or "" for
         no header.
 
-        Raises urllib's errors for error responses and failed connections.
+        Raises StatusError, ContentError and `CONNECTION_ERRORS`.
         """
         url = first_url = checked_url(url, https_only=self._https_only)
         for _ in range(MAX_REDIRECTS + 1):
@@ -44,11 +65,10 @@ class Transport:
             )
             try:
                 return self._send(url, request_headers)
-            except urllib.error.HTTPError as error:
-                location = error.headers.get("Location")
-                if error.code not in _REDIRECTS or not location:
+            except StatusError as error:
+                if not (location := error.response.get_redirect_location()):
                     raise
-                error.close()
+                error.response.close()
                 url = self._redirect_target(url, location)
         raise ContentError.of(
             "redirects",
@@ -56,7 +76,7 @@ class Transport:
             help="report this to the server's maintainer",
         )
 
-    def post(self, url: str, headers: Mapping[str, str], body: bytes) -> Any:
+    def post(self, url: str, headers: Mapping[str, str], body: bytes) -> BaseHTTPResponse:
         """POST `body` to `url` and return the response.
 
         Raises the same errors as `open`. A redirect is not followed, and counts as an error response.
@@ -74,7 +94,7 @@ class Transport:
             request_headers["Authorization"] = value
         if any(name.lower() in _SECRET_HEADERS for name in request_headers):
             check_encrypted(url)
-        return {"User-Agent": "pyplay", "Accept-Encoding": "identity", **request_headers}
+        return _HEADERS | request_headers
 
     def _redirect_target(self, url: str, location: str) -> str:
         """Return the target of a redirect. Raises ContentError if it is not allowed."""
@@ -86,17 +106,63 @@ class Transport:
             )  # fmt: skip
         return checked_url(target, https_only=self._https_only)
 
-    def _send(self, url: str, headers: Mapping[str, str], body: bytes | None = None) -> Any:
-        # `checked_url` has validated the scheme
-        request = urllib.request.Request(url, body, headers=dict(headers))  # noqa: S310
-        return self._opener.open(request, timeout=self._timeout)
+    def _send(self, url: str, headers: Mapping[str, str], body: bytes | None = None) -> BaseHTTPResponse:
+        response = self._manager(url).request(
+            "GET" if body is None else "POST",
+            url,
+            body=body,
+            headers=headers,
+            timeout=self._timeout,
+            retries=False,
+            redirect=False,
+            preload_content=False,
+            decode_content=False,
+        )
+        response.url = url
+        if not 200 <= response.status < 300:
+            raise StatusError(response)
+        return response
 
-    @cached_property
-    def _opener(self) -> urllib.request.OpenerDirector:
-        context = ssl.create_default_context()
+    def _manager(self, url: str) -> urllib3.PoolManager:
+        """Return what connects to the server of `url`, or to its proxy."""
+        # The context trusts the system's authorities, SSL_CERT_FILE and SSL_CERT_DIR. Threads cannot share one, since
+        # urllib3 changes it for each connection.
+        if not hasattr(self._thread, "context"):
+            self._thread.context = ssl.create_default_context()
+            self._thread.context.check_hostname = self._verify
+        context = self._thread.context
+        options: dict[str, Any] = {"ssl_context": context, "cert_reqs": "REQUIRED" if self._verify else "NONE"}
         if not self._verify:
-            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        return urllib.request.build_opener(_NoRedirects(), urllib.request.HTTPSHandler(context=context))
+            urllib3.disable_warnings(InsecureRequestWarning)  # the user has asked for it
+        if not (proxy := proxy_for(url)):
+            return urllib3.PoolManager(**options)
+        scheme, _, rest = (proxy if "://" in proxy else f"http://{proxy}").partition("://")
+        login, _, address = rest.rpartition("@")
+        user, _, password = map(unquote, login.partition(":"))
+        basic = b64encode(f"{user}:{password}".encode()).decode()
+        headers = {"Proxy-Authorization": f"Basic {basic}"} if user and password else {}
+        if url.startswith("https:"):
+            # Many write https_proxy=https://HOST for a proxy without TLS, and the standard library accepts that.
+            address = address.partition("/")[0]
+            scheme, address = "http", address if address.rpartition(":")[2].isdecimal() else f"{address}:443"
+        return urllib3.ProxyManager(
+            f"{scheme}://{address}", proxy_headers=headers, proxy_ssl_context=context, **options
+        )
+
+
+def proxy_for(url: str) -> str | None:
+    """Return the proxy that `https_proxy` or `http_proxy` names for `url`, unless `no_proxy` excludes its server."""
+    parts = urlsplit(url)
+    proxy = getproxies().get(parts.scheme)
+    return proxy if proxy and not proxy_bypass(parts.netloc) else None
+
+
+def cause_of(error: BaseException) -> BaseException:
+    """Return the error of the socket, of TLS or of HTTP that urllib3 has wrapped in `error`."""
+    if isinstance(error, LocationValueError):  # its text may hold the URL's secrets
+        return http.client.InvalidURL("the address of the server or of its proxy is not valid")
+    causes = [cause for cause in (*error.args, error.__cause__) if isinstance(cause, BaseException)]
+    return cause_of(causes[0]) if causes and isinstance(error, HTTPError) else error
 
 
 def check_encrypted(url: str) -> None:
@@ -104,17 +170,3 @@ def check_encrypted(url: str) -> None:
     if not may_send_secrets(url):
         message = f"the token for {display_url(url)} would be sent unencrypted"
         raise ContentError.of("clear-token", message, help="use https:// in the server's url")
-
-
-class _NoRedirects(urllib.request.HTTPRedirectHandler):
-    """Leaves redirects to the caller."""
-
-    def redirect_request(  # noqa: PLR0917  # urllib defines this signature
-        self, req: urllib.request.Request, fp: Any, code: int, msg: str, headers: Any, newurl: str
-    ) -> None:
-        """Do not follow the redirect."""
-
-    def http_error_302(self, req: urllib.request.Request, fp: Any, code: int, msg: str, headers: Any) -> None:
-        """Do not follow the redirect. This override also skips the standard library's check of the target URL."""
-
-    http_error_301 = http_error_303 = http_error_307 = http_error_308 = http_error_302

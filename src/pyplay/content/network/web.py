@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import time
-import urllib.error
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol
 from urllib.parse import urlencode
@@ -13,7 +11,7 @@ from urllib.parse import urlencode
 from pyplay.content.errors import ContentError
 from pyplay.content.network.download import Download, chunks
 from pyplay.content.network.retries import RetryPolicy
-from pyplay.content.network.transport import Transport, check_encrypted
+from pyplay.content.network.transport import StatusError, Transport, check_encrypted
 from pyplay.content.network.urls import display_url
 from pyplay.source.diagnostic_text import escape
 
@@ -21,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from pathlib import Path
 
+    from urllib3 import BaseHTTPResponse
 
 MAX_JSON = 32 << 20
 MAX_ARCHIVE = 4 << 30
@@ -58,7 +57,7 @@ class Authorizer(Protocol):
 
 
 class HttpWeb:
-    """The implementation of `Web` with urllib.
+    """The implementation of `Web` over HTTP.
 
     - `timeout` is how many seconds a server may stay silent.
     - `verify` enables certificate checks.
@@ -103,10 +102,10 @@ class HttpWeb:
         def post() -> bytes:
             try:
                 response = self._transport.post(url, headers, urlencode(fields).encode())
-            except urllib.error.HTTPError as error:
-                if error.code not in (400, 401) or error.headers.get_content_type() != "application/json":
+            except StatusError as error:
+                if error.status not in (400, 401) or _content_type(error.response) != "application/json":
                     raise
-                response = error
+                response = error.response
             with response:
                 return self._read(response, url, MAX_JSON)
 
@@ -120,34 +119,34 @@ class HttpWeb:
 
         An interrupted download, even from an earlier run, is resumed if the server supports that.
         """
-        download = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or _ignore_progress)
+        download = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or (lambda _done, _total: None))
         self._retries.run(url, lambda: self._download_rest(download, url, headers or {}), lambda: download.size)
         return download.finish()
 
     def _download_rest(self, download: Download, url: str, headers: Mapping[str, str]) -> None:
         try:
             response = self._open(url, {**headers, **download.headers}, self._archive_credentials)
-        except urllib.error.HTTPError as error:
-            if error.code != 416:
+        except StatusError as error:
+            if error.status != 416:
                 raise
-            error.close()
+            error.response.close()
             download.discard_resume_state()
             response = self._open(url, headers, self._archive_credentials)
         with response:
             _check_encoding(response, url)
             download.receive(response, timeout=self.timeout, clock=self._clock)
 
-    def _open(self, url: str, headers: Mapping[str, str], credentials: Authorizer | None) -> Any:
+    def _open(self, url: str, headers: Mapping[str, str], credentials: Authorizer | None) -> BaseHTTPResponse:
         """Return the response for `url`. If a token has expired early, get another once."""
         request = partial(
-            self._transport.open, url, headers, credentials.authorization if credentials else _no_authorization
+            self._transport.open, url, headers, credentials.authorization if credentials else lambda _: ""
         )
         try:
             return request()
-        except urllib.error.HTTPError as error:
-            if error.code != 401 or not (credentials and credentials.renew(error.url)):
+        except StatusError as error:
+            if error.status != 401 or not (credentials and credentials.renew(str(error.response.url))):
                 raise
-            error.close()
+            error.response.close()
         return request()
 
     def _read_body(
@@ -155,24 +154,24 @@ class HttpWeb:
     ) -> tuple[bytes, str, str]:
         """Return the body of `url`, the final URL after redirects, and the content type."""
         with self._open(url, headers, credentials) as response:
-            return self._read(response, url, max_bytes), str(response.url), str(response.headers.get_content_type())
+            return self._read(response, url, max_bytes), str(response.url), _content_type(response)
 
-    def _read(self, response: Any, url: str, max_bytes: int) -> bytes:
+    def _read(self, response: BaseHTTPResponse, url: str, max_bytes: int) -> bytes:
         _check_encoding(response, url)
-        expected = response.headers.get("Content-Length", "")
-        count = int(expected) if expected.isascii() and expected.isdecimal() and len(expected) < 19 else None
-        body = bytearray()
-        if count is None or count <= max_bytes:
+        body, announced = bytearray(), response.length_remaining or 0
+        if announced <= max_bytes:
             for chunk in chunks(response, timeout=self.timeout, clock=self._clock, total=_MAX_DOCUMENT_SECONDS):
                 body += chunk
                 if len(body) > max_bytes:
                     break
-        if len(body) > max_bytes or (count or 0) > max_bytes:
+        if max(announced, len(body)) > max_bytes:
             message = f"the response from {display_url(url)} is larger than {max_bytes >> 20} MB"
             raise ContentError.of("bad-answer", message, help="check the address")
-        if count is not None and count != len(body):
-            raise http.client.IncompleteRead(b"", abs(count - len(body)))
         return bytes(body)
+
+
+def _content_type(response: BaseHTTPResponse) -> str:
+    return response.headers.get("Content-Type", "text/plain").partition(";")[0].strip().lower()
 
 
 def _parse_json(body: bytes, url: str) -> Any:
@@ -189,17 +188,8 @@ def _parse_json(body: bytes, url: str) -> Any:
         ) from error
 
 
-def _check_encoding(response: Any, url: str) -> None:
+def _check_encoding(response: BaseHTTPResponse, url: str) -> None:
     encoding = response.headers.get("Content-Encoding", "identity")
     if encoding.lower() not in {"identity", ""}:
         message = f"{display_url(url)} was sent with the unexpected encoding {escape(encoding)[:100]}"
         raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
-
-
-def _no_authorization(_url: str) -> str:
-    """Return no credentials."""
-    return ""
-
-
-def _ignore_progress(_done: int, _total: int | None) -> None:
-    pass
