@@ -1,4 +1,4 @@
-"""A login by key sends as few requests as possible, and still tries every other method."""
+"""The requests of a login by key, and how a refusal is reported."""
 
 from __future__ import annotations
 
@@ -8,13 +8,11 @@ from typing import TYPE_CHECKING, Any
 
 import asyncssh
 import pytest
-from asyncssh import auth
 from embedded_hosts import EmbeddedHost
 from hosts import drive, embedded, ssh_options
 from profiled import calls_of
 from waiting import wait_until
 
-from pyplay.connection.ssh.tickets import has_gssapi
 from pyplay.diagnostics.errors import HostUnreachable
 
 if TYPE_CHECKING:
@@ -35,19 +33,6 @@ def requests() -> Iterator[Requests]:
 
     with calls_of(asyncssh.SSHClientConnection.send_userauth_request, read) as calls:
         yield calls
-
-
-@pytest.fixture
-def open_door(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Make servers accept the method `none`, even after another method was refused."""
-
-    async def welcome(self: Any, _packet: Any) -> None:
-        await self._conn.send_userauth_success()
-
-    # Patched: the server of asyncssh has no public way to accept `none` after a refusal.
-    null: Any = getattr(auth, "_server_auth_handlers")[b"none"]  # noqa: B009  # a name of asyncssh's own
-    monkeypatch.setattr(null, "supported", classmethod(lambda _cls, _conn: True))
-    monkeypatch.setattr(null, "_start", welcome)
 
 
 def log_in(
@@ -72,51 +57,23 @@ def log_in(
     drive(go())
 
 
-def test_a_key_is_one_signed_request(tmp_path: Path, requests: Requests) -> None:
-    log_in(tmp_path)
-    assert requests == [SIGNED]
-
-
-@pytest.mark.usefixtures("open_door")
-def test_none_is_tried_if_the_key_is_rejected(tmp_path: Path, requests: Requests) -> None:
-    log_in(tmp_path, keys=False)
-    assert requests == [SIGNED, NONE]
-
-
 def test_a_refusal_is_reported_as_usual(tmp_path: Path, requests: Requests) -> None:
     log_in(tmp_path, keys=False, refused=r"login as demo was refused \(tried: \S+\)")
-    assert requests == [SIGNED, NONE]
+    assert requests == [NONE]  # the server lists no method that takes a key
 
 
 @pytest.mark.parametrize(
     "changes",
     [
+        pytest.param({}, id="only a key"),
         pytest.param({"password": "demo-pass"}, id="there is a password too"),
         pytest.param({"ssh_extra_args": "-o PreferredAuthentications=publickey"}, id="the order is told"),
+        pytest.param({"ssh_extra_args": "-o GSSAPIAuthentication=yes"}, id="Kerberos is allowed"),
     ],
 )
-def test_methods_are_queried_first_if_others_may_apply(
-    tmp_path: Path, requests: Requests, changes: dict[str, Any]
-) -> None:
+def test_a_key_is_the_first_method_tried(tmp_path: Path, requests: Requests, changes: dict[str, Any]) -> None:
     log_in(tmp_path, **changes)
-    assert requests == [NONE, SIGNED]
-
-
-@pytest.mark.parametrize(("library", "asked"), [(False, [SIGNED]), (True, [NONE, SIGNED])])
-def test_kerberos_is_another_method_if_its_library_is_installed(
-    tmp_path: Path, requests: Requests, monkeypatch: pytest.MonkeyPatch, *, library: bool, asked: Requests
-) -> None:
-    if library:
-        (tmp_path / "gssapi.py").touch()
-        monkeypatch.syspath_prepend(tmp_path)
-    elif has_gssapi():
-        pytest.skip("python-gssapi is installed")
-    has_gssapi.cache_clear()
-    try:
-        log_in(tmp_path, ssh_extra_args="-o GSSAPIAuthentication=yes")
-    finally:
-        has_gssapi.cache_clear()
-    assert requests == asked
+    assert requests == [NONE, ASKED, SIGNED]
 
 
 @pytest.fixture
@@ -146,7 +103,7 @@ def test_an_agent_key_is_offered_before_it_signs(tmp_path: Path, requests: Reque
             await connector.open(options)
 
     drive(go())
-    assert requests == [ASKED, SIGNED]
+    assert requests == [NONE, ASKED, SIGNED]
 
 
 def test_one_failure_that_ends_the_login_is_a_refusal(tmp_path: Path) -> None:

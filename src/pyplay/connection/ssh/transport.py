@@ -26,13 +26,11 @@ from pyplay.connection.login.texts import TOO_MANY_FAILURES
 from pyplay.connection.ssh import internals
 from pyplay.connection.ssh.acks import acknowledge_at_once
 from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms, quick_key_exchanges
-from pyplay.connection.ssh.auth import begins_with_keys, sign_at_once, try_keys_first
 from pyplay.connection.ssh.coalesce import CoalescingTransport
 from pyplay.connection.ssh.connection import SshConnection
 from pyplay.connection.ssh.credentials import Credentials, LocalCredentials
 from pyplay.connection.ssh.failures import describe_key, explain_login, known_key_location, timeout_message
 from pyplay.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
-from pyplay.connection.ssh.options import build_options_on_loop
 from pyplay.connection.ssh.pacing import pace_small_packets
 from pyplay.connection.ssh.proxy_command import ProxyCommands, missing_program
 from pyplay.connection.ssh.tcp import connect_socket
@@ -83,8 +81,6 @@ class SshTransport:
             asyncssh.set_debug_level(2 if trace.protocol else 1)  # level 3 would log passwords
             logging.getLogger("asyncssh").addHandler(trace)
             logging.getLogger("asyncssh").propagate = False
-        sign_at_once()
-        build_options_on_loop()
 
     async def connect(self, options: ConnectionOptions) -> SshConnection:
         """Log in. Raises HostUnreachable, with a suggested fix if one is known, and NeedsSsh."""
@@ -154,12 +150,11 @@ class SshTransport:
                 options, f"Known keys of the host: {', '.join(map(describe_key, known.trusted)) or 'none'}"
             )
             self._trace.step(options, f"Keys to offer: {', '.join(offered.tried) or 'none'}")
-        keys_first = begins_with_keys(target, offered, options)
         jump_slot = await self._acquire_jump_slot(options, target)
         clients: list[_Client] = []
 
         def client_factory() -> _Client:
-            clients.append(_Client(known, target, jump_slot, keys_first=keys_first))
+            clients.append(_Client(known, target, jump_slot))
             return clients[-1]
 
         with jump_slot.release_on_error() if jump_slot else nullcontext():
@@ -273,9 +268,8 @@ class _UnknownKey(Exception):  # noqa: N818  # leads to a prompt, and is not an 
 class _Client(asyncssh.SSHClient):
     """Checks the host's key or certificate, and records why a key was rejected."""
 
-    def __init__(self, known: KnownKeys, target: SshTarget, jump_slot: JumpSlot | None, *, keys_first: bool) -> None:
+    def __init__(self, known: KnownKeys, target: SshTarget, jump_slot: JumpSlot | None) -> None:
         self._known, self._target, self._jump_slot = known, target, jump_slot
-        self._keys_first = keys_first
         self.key_error: Exception | None = None
         self.disconnect_reason = ""  # the reason that our side sent when it disconnected
         self._connection: asyncssh.SSHClientConnection | None = None
@@ -319,8 +313,6 @@ class _Client(asyncssh.SSHClient):
 
         if send is not None:
             setattr(conn, internals.SEND_DISCONNECT, hang_up)
-        if self._keys_first:
-            try_keys_first(conn)
 
     def validate_host_public_key(
         self,
