@@ -56,7 +56,7 @@ class Findings:
         """Add an error or a warning. `certain` is whether every run would meet it."""
         if diagnostic.severity is Severity.ERROR or diagnostic.code == "unparsed-inventory":
             section = "blocker" if certain else "if_reached"
-        elif diagnostic.severity is Severity.WARNING and diagnostic.code != "setting-without-effect":
+        elif diagnostic.severity is Severity.WARNING:
             section = "warning"
         else:
             return
