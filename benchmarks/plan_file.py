@@ -19,7 +19,7 @@ from pathlib import Path
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.file.plan_file import read_proposal, write_proposal
-from pyplay.planning.model.proposal import Proposal
+from pyplay.planning.model.records import Proposal
 from pyplay.planning.model.steps import Call, Step, Verdict
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.render.document import document_of

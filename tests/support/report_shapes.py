@@ -35,12 +35,11 @@ from pyplay.planning.remove.ordering import in_reverse
 from pyplay.planning.remove.orphans import PlanCoverage, ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall, _arguments_for
-from pyplay.planning.remove.replacements.choosing import choose_replacements
-from pyplay.planning.remove.replacements.inputs import ReplacementInputs
+from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements
 from pyplay.planning.remove.runs import RunUndo
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
-from pyplay.planning.render.planned_graph import orphans_of
+from pyplay.planning.render.pictures import orphans_of
 from pyplay.variables.store import Store
 
 if TYPE_CHECKING:

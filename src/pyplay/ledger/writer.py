@@ -16,19 +16,42 @@ from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.documents import update
-from pyplay.ledger.edit_chain import EditChain
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Key, LedgerEntry, Ownership, Transaction
-from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, without_secrets
+from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
-from pyplay.ledger.undo_texts import with_references
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.store.sql import Ledger
+
+
+class EditChain:
+    """The edits of one file in one run. Each leads from one digest of the file to the next.
+
+    Hosts that share a delegate report their edits in any order, so an edit waits until the chain reaches it.
+    """
+
+    def __init__(self) -> None:
+        self._waiting: dict[str, str] = {}
+        self._passed: set[str] = set()
+        self._end = ""
+
+    def add(self, old: str, new: str) -> None:
+        """Add an edit."""
+        self._waiting[old] = new
+
+    def follow(self, digest: str) -> str:
+        """Return the digest to which the edits lead from `digest`. Each edit is followed only once."""
+        if digest in self._passed:  # the report that gave this digest was late, or is being recorded again
+            digest = self._end
+        while digest in self._waiting:
+            self._passed.add(digest)
+            digest = self._end = self._waiting.pop(digest)
+        return digest
 
 
 def store_undo_data(

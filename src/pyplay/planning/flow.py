@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.locks import Locks
     from pyplay.planning.apply.with_ledger import EarlyLocks
-    from pyplay.planning.model.proposal import Proposal
+    from pyplay.planning.model.records import Proposal
     from pyplay.planning.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -91,7 +91,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[Mapping[s
 
 def _make(project: Project, console: Console, early_locks: EarlyLocks | None = None, *, destroy: bool) -> Plan:
     if destroy:
-        from pyplay.planning.remove.destroy_plans import plan_destroy  # noqa: PLC0415
+        from pyplay.planning.remove.reverting import plan_destroy  # noqa: PLC0415
 
         return plan_destroy(project, console)
     from pyplay.planning.predict import making  # noqa: PLC0415
@@ -145,7 +145,7 @@ def propose(
 
     If `early_locks` is given, the hosts are locked in the ledger before planning starts.
     """
-    from pyplay.planning.model.proposal import Proposal  # noqa: PLC0415
+    from pyplay.planning.model.records import Proposal  # noqa: PLC0415
     from pyplay.planning.predict import making  # noqa: PLC0415
     from pyplay.planning.snapshot import recorder, taking  # noqa: PLC0415
 
@@ -212,7 +212,7 @@ def carry_out(
     ):
         watch(project, console)
         if proposal.plan.destroys and proposal.plan.ledger is not None:
-            from pyplay.planning.remove.destroy_plans import apply_destroy  # noqa: PLC0415
+            from pyplay.planning.remove.reverting import apply_destroy  # noqa: PLC0415
 
             return apply_destroy(project, console, proposal.plan, proposal.plan.ledger)
         return apply_plan(

@@ -9,8 +9,8 @@ import pytest
 from hosts import drive
 from resource_cases import BUILDER, CALLS, Caller, Machine, call_of, rows
 
-from pyplay.ledger.resources import observation
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.record.protocol import observing_call
 from pyplay.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ async def assert_refused(machine: Machine, caller: Caller, planned: Finding) -> 
 
 async def assert_observed(caller: Caller, done: Finding) -> None:
     applied = {each.id: each.after for each in done.resources if each.changes}
-    for seen in (await caller.probe(*observation.request(applied))).resources:
+    for seen in (await caller.probe(*observing_call(applied))).resources:
         assert (seen.after is None) == (applied[seen.id] is None), seen
         assert (applied[seen.id] or {}).items() <= (seen.after or {}).items()
 

@@ -30,8 +30,7 @@ from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.planning.record import editing
-from pyplay.planning.record.opening import locks_of, open_ledger
-from pyplay.planning.record.same_key import record_key
+from pyplay.planning.record.opening import locks_of, open_ledger, record_key
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import REQUEST_FIELDS

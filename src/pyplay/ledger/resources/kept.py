@@ -20,7 +20,8 @@ The keys are:
 - `owners`: such users who have only changed the content or mode of a path that they own. They are not in `users`.
 - `lost`: the names of the items above that are missing, because the encryption key for them is not available.
 
-In the ledger, a long `content` or item of `edits` is replaced by `REFERENCE` and the digest under which it is stored.
+The undo data is stored again whenever the resource changes. So a long `content` or item of `edits` gets a blob of its
+own, and is replaced by `REFERENCE` and that blob's digest.
 """
 
 from __future__ import annotations
@@ -33,13 +34,18 @@ from pyplay.ledger.resources.model import DIGESTS
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Callable, Collection, Mapping
+
+    from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.model import Transaction
+    from pyplay.ledger.store.sql import Ledger
 
 REFERENCE = "@"
 PLACE = "place"
 _MAX_LENGTHS = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8, "hooks": 8_192}
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100
+_MAX_INLINE = 256  # characters
 
 
 def validate_undo_data(reported: Any) -> dict[str, Any]:
@@ -106,3 +112,37 @@ def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[
     if "edits" in older and "edits" in newer:
         kept["edits"] = list(dict.fromkeys((*older["edits"], *newer["edits"])))[:_MAX_EDITS]
     return kept
+
+
+def with_references(codec: RowCodec, undo_data: Mapping[str, Any], transaction: Transaction) -> dict[str, Any]:
+    """Return `undo_data` with references in place of its long texts, which are added to `transaction`."""
+
+    def refer_to(text: str) -> str:
+        if len(text) <= _MAX_INLINE:
+            return text
+        digest, transaction.blobs[digest] = codec.content(text.encode("utf-8", "surrogatepass"))
+        return REFERENCE + digest
+
+    return _map_texts(undo_data, refer_to)
+
+
+def with_texts(ledger: Ledger, undo_data: Mapping[str, Any]) -> dict[str, Any]:
+    """Reverse `with_references`. Raises LookupError if a text is missing or cannot be decrypted."""
+
+    def read(text: str) -> str:
+        if not text.startswith(REFERENCE):
+            return text
+        if (data := ledger.content(text.removeprefix(REFERENCE))) is None:
+            raise LookupError(text)
+        return data.decode("utf-8", "surrogatepass")
+
+    return _map_texts(undo_data, read)
+
+
+def _map_texts(undo_data: Mapping[str, Any], convert: Callable[[str], str]) -> dict[str, Any]:
+    result = dict(undo_data)
+    if isinstance(result.get("content"), str):
+        result["content"] = convert(result["content"])
+    if "edits" in result:
+        result["edits"] = list(map(convert, result["edits"]))
+    return result

@@ -17,20 +17,21 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.planning.apply.rederiving import difference_line
-from pyplay.planning.apply.rereading import Reread, reread_of
-from pyplay.planning.lifecycle.applied import after_removal, begin_replacement
+from pyplay.planning.apply.rereads import Reread, reread_of
 from pyplay.planning.model.losses import inventory_of, is_forced, may_write_anywhere
-from pyplay.planning.model.removals import Status
+from pyplay.planning.model.removals import RemovalAnswer, Status
+from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.model.steps import Call, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
 from pyplay.planning.record import announcing, traits
 from pyplay.planning.record.claiming import may_manage
+from pyplay.planning.record.direct_mode import DirectAccess
 from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
 from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import Result
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.item_run import HaltError, ItemOutcome
 from pyplay.tasks.lookahead.guard import refuse_ahead
@@ -42,7 +43,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.ledger.resources.model import ResourceId
-    from pyplay.planning.apply.exemption import PlanExemption
+    from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.approvals import Approvals
     from pyplay.source.shapes import ModuleOptions, Result
@@ -393,3 +394,40 @@ def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:
     """Return a key that distinguishes the calls of one item: copying a tree makes one call per path."""
     family = "copy" if module == "file" else module  # `ignore_changes` may turn a copy call into a file call
     return family, str(args.get("dest") or args.get("path") or "")
+
+
+async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
+    """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none."""
+    planned, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
+    if SPREAD_FROM in step.lifecycle:
+        recorder.rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
+    if planned is None or ledger_view is None or recorder.is_check_mode:
+        return None
+    exact = step.address == item.task.address
+    # Check the triggers again. Even a trigger that was certain in the plan does not fire if the watched task failed
+    # and the host continued.
+    if planned.watches and not ledger_view.lifecycle.history.has_fired(item.host, planned.watches, exact=exact):
+        return None
+    outcome = None
+    if planned.removes_first and planned.removals:
+        from pyplay.planning.remove.removal_calls import remove_replaced  # noqa: PLC0415  # rarely needed
+
+        # Another host may have recorded a resource at an endpoint. Only its machine gets the recorded arguments.
+        machine = planned.removals[0].machine
+        target = item.target if machine == recorder.machine() else machine
+        access = DirectAccess(item.context, item.task, item.host, target)
+        outcome = await remove_replaced(ledger_view.ledger, planned.removals, access)
+        for text in outcome.complaints:
+            item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
+    if outcome is None or outcome.status is Status.DONE:
+        rules.is_renewed, recorder.replacement = planned.forced, replace(planned, sure=True)
+    return outcome
+
+
+def after_removal(step: Step) -> Step:
+    """Return `step`, reduced to what can still be checked after its old resources have been removed.
+
+    The arguments can still be checked. So can the values that change by themselves, such as a package's latest version.
+    """
+    calls = tuple(call for call in step.calls if any(resource.moving for resource in call.resources))
+    return replace(step, verdict=Verdict.CHANGE, calls=calls)

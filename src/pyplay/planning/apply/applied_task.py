@@ -10,8 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract.outcome import without_internal_keys
 from pyplay.planning.apply.applied_item import AppliedItem, ApplyOptions
 from pyplay.planning.apply.rederiving import Rederivation
-from pyplay.planning.apply.rereading import registered_versions
-from pyplay.planning.apply.rereads import ReadTrail, explanation, source_of
+from pyplay.planning.apply.rereads import ReadTrail, explanation, registered_versions, source_of
 from pyplay.planning.lifecycle.item import ItemRules
 from pyplay.planning.model.steps import HostStatus, Step, Verdict
 from pyplay.planning.record.attachments import Attachments, notes_of, steps_of
@@ -29,8 +28,8 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 
     from pyplay.contract.messages import TaskResult
-    from pyplay.planning.apply.exemption import PlanExemption
-    from pyplay.planning.apply.rereading import Reread
+    from pyplay.planning.apply.rereads import Reread
+    from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.model.approvals import Approvals
     from pyplay.planning.record.ledger_view import LedgerView

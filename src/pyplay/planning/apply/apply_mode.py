@@ -13,7 +13,7 @@ from pyplay.contract.comparison import ComparisonRound
 from pyplay.contract.uncertainty import OpenEndedRound
 from pyplay.planning.apply.applied_task import AppliedTask
 from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
-from pyplay.planning.apply.exemption import PlanExemption
+from pyplay.planning.apply.unplanned import PlanExemption
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.record.recording import RecordedTask
 from pyplay.playbook.addresses import stable_address

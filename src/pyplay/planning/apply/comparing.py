@@ -18,11 +18,11 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
 from pyplay.ledger.resources.model import Change
-from pyplay.ledger.resources.observation import request
 from pyplay.planning.apply.observations import Observation, observations_of
 from pyplay.planning.model.losses import inventory_of
 from pyplay.planning.record.direct_mode import DirectAccess
 from pyplay.planning.record.examine import Terms, examine
+from pyplay.planning.record.protocol import observing_call
 from pyplay.planning.render.contradictions import edited_lines, halting_result
 from pyplay.planning.render.document import HIDDEN
 from pyplay.playbook.addresses import SEPARATOR
@@ -172,7 +172,9 @@ class ComparisonRun:
         keys, found = list(wishes), dict["ResourceId", "Resource"]()
         seen: Mapping[str, Any] = {}
         for start in range(0, len(keys), _MAX_PER_CALL):
-            finding = await examine(remote, *request(keys[start : start + _MAX_PER_CALL], wishes), Terms(identify=True))
+            finding = await examine(
+                remote, *observing_call(keys[start : start + _MAX_PER_CALL], wishes), Terms(identify=True)
+            )
             found.update((resource.id, resource) for resource in finding.resources)
             seen = finding.machine
         return found, seen

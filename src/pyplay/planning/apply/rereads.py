@@ -1,6 +1,7 @@
 """Compare what a task reads during an apply with what it read in the plan, and put the differences into words.
 
 A value is *volatile* if it differs at every read, like the clock. It is *pinned*: arguments see its planned value.
+A read that differs gives the variables that it sets three versions, which `rederiving` explains.
 """
 
 from __future__ import annotations
@@ -13,14 +14,21 @@ from itertools import islice
 from os.path import commonprefix
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.contract.outcome import without_internal_keys
+from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.values import Pending
+from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 from pyplay.variables.read_watch import watched
+from pyplay.variables.versions import ABSENT, Versions
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import Result, ResultView
     from pyplay.templating.templar import Templar
     from pyplay.variables.store import Store
 
@@ -264,3 +272,90 @@ def explanation(reads: Iterable[ChangedRead], host: str, source: str, *, volatil
 
 def _last_key(path: str) -> str:
     return path.rpartition(".")[2].partition("[")[0].removeprefix("ansible_")
+
+
+@dataclass(frozen=True, slots=True)
+class Reread:
+    """The result of one task or loop item in each view. `read` says which task it was."""
+
+    stored: dict[str, Any]
+    fresh: dict[str, Any]
+    planned: dict[str, Any]
+    read: ChangedRead
+    mask: Callable[[str], str]
+
+    def of_result(self, variable: str) -> ChangedRead:
+        """Describe how the result differs, which is registered as `variable`."""
+        return self._changed(variable, self.planned, self.stored, self.fresh)
+
+    def of_facts(self) -> Iterator[Versions]:
+        """Yield the versions of the facts that differ."""
+        stored, fresh, planned = (_facts_in(result) for result in (self.stored, self.fresh, self.planned))
+        for name in {**planned, **fresh}:
+            old, kept, new = (facts.get(name, ABSENT) for facts in (planned, stored, fresh))
+            if old != new:
+                yield Versions("facts", name, kept, new, old, (self._changed(name, old, kept, new),))
+
+    def _changed(self, variable: str, planned: Any, stored: Any, fresh: Any) -> ChangedRead:
+        return self.read._replace(variable=variable, differences=differences_of(planned, stored, fresh, self.mask))
+
+    def replacing(self, registered: Mapping[str, Any], result: ResultView) -> dict[str, Any]:
+        """Return `registered`, which may also hold loop variables, with `result` in place of the stored result."""
+        others = {key: value for key, value in registered.items() if key not in self.stored}
+        return without_internal_keys({**result, **others})
+
+
+def _facts_in(result: ResultView) -> Mapping[str, Any]:
+    facts = result.get("ansible_facts")
+    return facts if is_map(facts) else {}
+
+
+def reread_of(
+    task: Task, host: str, step: Step, fresh: dict[str, Any], *, private: bool, mask: Callable[[str], str]
+) -> Reread | None:
+    """Compare the result `fresh` with the one in the planned `step`. Return None if there is no difference."""
+    traits = traits_of(task.resolved_action)
+    if step.answer is not None:
+        planned = completed(step.answer, fresh) | {"failed": step.verdict is Verdict.FAILURE}
+        if task.changed_when:
+            planned["changed"] = fresh["changed"]
+        stored = pinned(planned, fresh) if traits.name else fresh
+    elif step.result is not None:
+        common = completed({key: value for key, value in step.result.items() if key in fresh}, fresh)
+        planned, stored = fresh | common | {key: fresh[key] for key in ("changed", "failed")}, fresh
+    else:
+        return None
+    if planned == fresh:
+        return None
+    read = ChangedRead(
+        task=str.__str__(task.label),
+        host=str.__str__(host),
+        variable="",
+        differences=(),
+        is_command=step.answer is not None and traits.text == "command",
+        is_builtin=bool(traits.name),
+        is_hidden=private or task.diff is False,
+        only_reads=step.answer is not None,
+    )
+    return Reread(stored, fresh, planned, read, mask)
+
+
+def registered_versions(name: str, stored: dict[str, Any], rereads: Mapping[int, Reread], *, looped: bool) -> Versions:
+    """Return the versions of the registered variable `name`. `rereads` holds the items that differ, by position."""
+    if not looped:
+        only = rereads[0]
+        fresh, planned = only.replacing(stored, only.fresh), only.replacing(stored, only.planned)
+        return Versions("set_facts", name, stored, fresh, planned, (only.of_result(name),))
+
+    def loop_result(result_of: Callable[[Reread], Mapping[str, Any]]) -> Result:
+        items = [
+            rereads[position].replacing(item, result_of(rereads[position])) if position in rereads else item
+            for position, item in enumerate(stored["results"])
+        ]
+        return (
+            stored | {"results": items} | {key: any(item.get(key) for item in items) for key in ("changed", "failed")}
+        )
+
+    reads = tuple(each.of_result(f"{name}.results[{position}]") for position, each in rereads.items())
+    fresh, planned = loop_result(lambda each: each.fresh), loop_result(lambda each: each.planned)
+    return Versions("set_facts", name, stored, fresh, planned, reads)

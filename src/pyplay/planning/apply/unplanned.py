@@ -5,6 +5,9 @@ include as *open-ended*.
 
 These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
 run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
+
+`UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
+`OpenEndedRound`. There, `PlanExemption` decides about one task.
 """
 
 from __future__ import annotations
@@ -18,13 +21,15 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.source.booleans import read_boolean
 from pyplay.startup.dataclass import replace
+from pyplay.variables.read_watch import watched
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
     from pyplay.contract.messages import Round, TaskResult
     from pyplay.planning.model.steps import Plan
     from pyplay.playbook.model import Task
+    from pyplay.templating.templar import Templar
 
 
 class UnplannedTasks:
@@ -104,3 +109,24 @@ def _variables_of_skipped(task: Task) -> Iterator[str]:
         yield from task.args
     elif traits.statement or traits.layer == "include_vars":  # a statement is an include, an import or `meta`
         yield ANY_VARIABLE
+
+
+class PlanExemption:
+    """Decides whether one task is exempt from the plan's checks.
+
+    If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
+    reads one of `variables`.
+    """
+
+    def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
+        self._variables = variables
+        self.granted = unplanned or ANY_VARIABLE in variables
+
+    def watching(self, base: Templar) -> Templar:
+        """Return a templar like `base` that grants the exemption when one of the variables is read."""
+        if self.granted or not self._variables:
+            return base
+        return watched(base, self._note_read)
+
+    def _note_read(self, _host: str, name: str) -> None:
+        self.granted = self.granted or name in self._variables

@@ -16,9 +16,8 @@ from pyplay.ledger.locks import Locks, now, scope_lock
 from pyplay.ledger.model import Document, Transaction
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.planning.record.hosts import hosts_of, settle_intents
-from pyplay.planning.record.opening import locks_of, open_ledger, project_of, stack_of, uses_ledger
+from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
-from pyplay.planning.record.same_key import check_key
 from pyplay.report.shown import printable
 from pyplay.source.user import who_am_i
 

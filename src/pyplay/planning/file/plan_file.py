@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.planning.file.archive import UPGRADE, plan_file_error, read_archive, write_archive
 from pyplay.planning.model.codec import decode, encode
-from pyplay.planning.snapshot.environment import secret_variables
+from pyplay.planning.snapshot.view import secret_variables
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.planning.model.proposal import Proposal
+    from pyplay.planning.model.records import Proposal
     from pyplay.source.user_key import Key
 
 

@@ -1,7 +1,7 @@
 """The lifecycle rules of one task or loop item, as middleware.
 
 `ItemRules.around` wraps the parts that the item has anyway: those of a plain recording, a plan or an apply. What plans
-and applies add to the rules is in `predict.planned_lifecycle` and `applied`.
+and applies add to the rules is in `predict.planned_lifecycle` and `apply.applied_item`.
 
 The *ledger* is the database of applied resources. A resource is *tainted* if its task created it and then failed, for
 example in a postcondition. The next apply replaces a tainted resource.
@@ -9,6 +9,7 @@ example in a postcondition. The next apply replaces a tainted resource.
 
 from __future__ import annotations
 
+import hashlib
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol
@@ -19,14 +20,15 @@ from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.contract.values import author_failure
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, Key, LedgerEntry
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
-from pyplay.planning.lifecycle.data import data_finding
 from pyplay.planning.lifecycle.on_destroy import render_destroy_actions
-from pyplay.planning.model.replacements import CREATE_FIRST
+from pyplay.planning.model.replacements import CREATE_FIRST, change_for
+from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.planning.record.recording import KNOWN_FINDING, ItemRecorder, RecordedTask
@@ -39,12 +41,11 @@ from pyplay.templating.compiler.codegen import SELF
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.source.shapes import ModuleOptions, Result, Variables
     from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
-
 
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
 _CREATING_CHANGES = (Change.CREATE, Change.REPLACE, Change.CREATE_THEN_REMOVE)
@@ -385,3 +386,21 @@ def _as_unchanged(finding: Finding, more: Mapping[str, Any]) -> Finding:
     ]
     result = {key: value for key, value in finding.result.items() if key != "diff"}
     return replace(finding, result={**result, **more, "changed": False}, resources=tuple(resources))
+
+
+def data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
+    """Report the resource of `pyplay.builtin.data`, a `value` that exists only in the ledger, as a module call would.
+
+    `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the
+    recorded value cannot be decrypted.
+    """
+    entry = next((each for each in recorded if each.key.kind == "data"), None)
+    if entry is not None and not entry.is_readable:
+        raise ActionRefused("the last applied value is encrypted with another key")
+    before = entry.attributes if entry else None
+    after = {"content": hashlib.sha256(dumps(to_stored(value)).encode()).hexdigest()}
+    change = change_for(exists=before is not None, replaces=False, create_first=False, differs=before != after)
+    resource = Resource(
+        id=entry.key.id if entry else ResourceId("data", name), change=change, before=before, after=after
+    )
+    return Finding({"changed": resource.changes}, (resource,))

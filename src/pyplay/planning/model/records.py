@@ -6,21 +6,43 @@ format: a class may move or be renamed, but they must stay. A new field needs a 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Origin
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
-from pyplay.planning.model.proposal import Proposal
 from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
 from pyplay.planning.model.steps import Basis, Call, HostPlan, HostStatus, Plan, Step, Verdict, Versions
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+
+    from pyplay.source.shapes import JsonObject
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Proposal:
+    """A plan with everything needed to show and apply it. It is what a plan file contains.
+
+    Attributes:
+        plan: The steps.
+        document: The plan as displayed, without secrets.
+        options: The command-line options that the plan was made with, by parameter name. They contain no password.
+        snapshot: The files and other inputs that the plan read on the controller.
+        fingerprint: If the proposal was read from a file, a digest that is the same for all copies of that file.
+    """
+
+    plan: Plan
+    document: JsonObject
+    options: Mapping[str, Any]
+    snapshot: Snapshot
+    fingerprint: str = ""
+
 
 RECORDS: Mapping[str, type] = {
     "basis": Basis,

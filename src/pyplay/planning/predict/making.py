@@ -8,28 +8,48 @@ from __future__ import annotations
 import tempfile
 from contextlib import closing, nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.contract.exit_codes import INTERRUPTED
+from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.resources.declarations import own_declarations
+from pyplay.planning.model.basis import compare_with_ledger
+from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
+from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
-from pyplay.planning.predict.with_ledger import plan_with_ledger
-from pyplay.planning.record.pending_handlers import PendingNotifications
+from pyplay.planning.record.hosts import review_machines, settle_intents
+from pyplay.planning.record.ledger_recorder import MachineTracker
+from pyplay.planning.record.ledger_view import LedgerView
+from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
+from pyplay.planning.record.pending_handlers import PendingNotifications, read_pending
+from pyplay.planning.record.protection import check_tasks, refuse
+from pyplay.planning.record.sources import sources_of
+from pyplay.planning.remove.pruning import check_options, with_removals
+from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
+from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
+from pyplay.startup.dataclass import replace
+from pyplay.startup.late_modules import late_modules
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.engine.run import LoadedPlaybook
-    from pyplay.planning.model.steps import Plan
-    from pyplay.planning.record.ledger_recorder import MachineTracker
-    from pyplay.planning.remove.trace import Trace
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+
+with late_modules("pyplay.planning.remove.replacements.requests"):  # only for --replace
+    from pyplay.planning.remove.replacements import requests
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -79,3 +99,70 @@ def describe(project: Project, plan: Plan, *, brief: bool = False) -> dict[str, 
     """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
     diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
     return document_of(plan, partial(mask_value, mask=project.secrets.mask), diffs, brief=brief)
+
+
+class RunPlanning(Protocol):
+    """Runs the playbooks in planning mode."""
+
+    def __call__(
+        self, ledger_tracker: MachineTracker | None, owed: Mapping[str, Any], *, trace: Trace | None = None
+    ) -> Plan:
+        """Return the plan.
+
+        `ledger_tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `owed` holds
+        the handlers that earlier applies have left pending.
+        """
+        ...
+
+
+def plan_with_ledger(
+    project: Project,
+    console: Console,
+    run_planning: RunPlanning,
+) -> Plan:
+    """Call `run_planning` to make a plan. If the ledger is enabled, complete the plan from it. No lock is taken.
+
+    The ledger adds:
+
+    - the cause of each change;
+    - the replacements, and the orphans (resources that no task manages any more);
+    - the versions of the ledger's entries, which the apply checks to detect a stale plan.
+    """
+    check_options(project)
+    request = project.request
+    if not (
+        uses_ledger(project)
+        or request.prune
+        or request.no_refresh
+        or request.stack
+        or request.workspace
+        or request.replace
+    ):
+        return run_planning(None, {})
+    with closing(open_ledger(project)) as ledger:
+        stack, owner = stack_of(project), project_of(project)
+        check_stack(project, ledger, stack, owner)
+        settle_intents(project, ledger)
+        ledger_tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=project.request.no_refresh))
+        requested = requests.requested_keys(ledger, stack, request.replace) if request.replace else {}
+        ledger_tracker.ledger_view.to_replace.update(*requested.values())
+        if is_new_workspace(ledger):
+            console.write_note(
+                one_line(f"The workspace {ledger.workspace} does not exist yet; an apply creates it.") + "\n"
+            )
+        owed, trace = read_pending(ledger, stack), Trace(project.store)
+        plan = run_planning(ledger_tracker, owed, trace=trace if ledger.scopes(stack) else None)
+        contacted, recorded = ledger_tracker.machines, known_machines(ledger)
+        replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
+        void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
+        plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
+        others = OtherStacks(plan, ledger, stack, project.warn)
+        others.warn_of_rivals()
+        plan = others.without_their_secrets()
+        identity = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": owner}
+        basis = Basis(versions=versions, machines=contacted, void=void, sources=sources_of(project), **identity)
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
+        plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
+    for warning in requests.unmet_requests(plan, requested) if requested else ():
+        project.warn(warning)
+    return plan

@@ -38,7 +38,6 @@ from pyplay.planning.predict.facts import altered_facts, fact_names_in, predicte
 from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, ResultShape
-from pyplay.planning.predict.preview import may_have_preview
 from pyplay.planning.predict.probed_item import is_reading_command
 from pyplay.planning.predict.probes import (
     Judgement,
@@ -49,7 +48,7 @@ from pyplay.planning.predict.probes import (
     without_content,
     without_stale_values,
 )
-from pyplay.planning.predict.undecided_step import examined
+from pyplay.planning.predict.undecided import examined, may_have_preview
 from pyplay.planning.record import traits
 from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.recording import contacts_host, uses_result

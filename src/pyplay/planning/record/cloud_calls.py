@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call
-    from pyplay.planning.record.finding import Finding
+    from pyplay.planning.record.protocol import Finding
     from pyplay.source.shapes import ModuleOptions
 
 _MAX_COUNT = 1000  # the most new resources that a plan lists for one call

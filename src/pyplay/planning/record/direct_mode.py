@@ -16,10 +16,10 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.machines import bindings_of, is_reached, may_use
 from pyplay.ledger.model import ENVIRONMENT
-from pyplay.ledger.resources.observation import request
 from pyplay.planning.model.removals import OWNER
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.machine_identity import dialled, machine_identity_of
+from pyplay.planning.record.protocol import observing_call
 from pyplay.playbook.model import Task
 from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Computed
@@ -170,7 +170,7 @@ class DirectAccess:
         """Return the identity of the machine that `route` leads to. Nothing from the ledger is sent for this."""
         if dumps(route) not in self._identified:
             remote = self._remote(self._task, route, None, check_mode=True)
-            finding = await examine(remote, *request(()), Terms(identify=True))
+            finding = await examine(remote, *observing_call(()), Terms(identify=True))
             self._identified[dumps(route)] = remote.peer, finding.machine or machine_identity_of(remote.peer, {})
         return self._identified[dumps(route)][1]
 

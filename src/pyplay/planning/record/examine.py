@@ -15,17 +15,18 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
-from pyplay.ledger.resources.observation import OBSERVE
-from pyplay.planning.record.finding import Check, Finding
 from pyplay.planning.record.machine_identity import machine_identity_of
 from pyplay.planning.record.protocol import (
     AS_APPROVED,
     CONTRADICTED,
     EXAMINERS,
     FOR_CHANGES,
+    OBSERVE,
     RESOURCES,
     SURVEYS,
     UNSURE,
+    Check,
+    Finding,
     take_marks,
 )
 from pyplay.playbook.action_table import traits_of

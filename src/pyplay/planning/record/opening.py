@@ -7,9 +7,13 @@ from __future__ import annotations
 
 import shlex
 from contextlib import ExitStack
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.ledger.documents import KEY, update
+from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import (
     default_stack,
     ledger_key,
@@ -17,11 +21,19 @@ from pyplay.ledger.location import (
     root_of,
 )
 from pyplay.ledger.locks import Locks
+from pyplay.ledger.model import Transaction
 from pyplay.ledger.projects import check_project, project_name
 from pyplay.ledger.store.connect import connect
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import printable
 from pyplay.run.console import write_err
+from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
+from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
+
+if TYPE_CHECKING:
+    from pyplay.ledger.moves import Move
+    from pyplay.run.project import Project
 
 with late_modules("pyplay.ledger.moves", "pyplay.ledger.store.moved"):  # few playbooks have `moved`
     from pyplay.ledger import moves as move_rules
@@ -31,6 +43,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
+_SAMPLE = 50  # entries
 
 
 def uses_ledger(project: Project) -> bool:
@@ -119,3 +132,44 @@ def locks_of(project: Project, ledger: Ledger, operation: str) -> Locks:
     return Locks(
         ledger, operation, timeout=timeout, on_wait=lambda text: write_err(project.secrets.mask(printable(text)) + "\n")
     )
+
+
+def check_key(ledger: Ledger) -> None:
+    """Raise LedgerError if there is a `key_problem`."""
+    if problem := key_problem(ledger):
+        raise LedgerError([problem])
+
+
+def key_problem(ledger: Ledger) -> Diagnostic | None:
+    """Return an error if the workspace has entries, and its key is not the one that `ledger` was opened with.
+
+    All who write to one workspace must use the same key: what one key has encrypted, another cannot revert.
+    """
+    if not (scopes := ledger.scopes()):
+        return None
+    if (recorded := ledger.document(KEY, "").body) is not None:
+        is_same = recorded == _key_digest(ledger)
+    else:  # before schema 3, the key was not recorded; one that decrypts anything has been in use
+        digests = (entry.kept for scope in scopes for entry in ledger.entries(scope).values() if entry.kept)
+        blobs = [blob for digest in islice(digests, _SAMPLE) if (blob := ledger.blob(digest))]
+        is_same = not blobs or any(map(ledger.codec.can_decrypt, blobs))
+    message = f"the ledger's workspace {ledger.workspace} was written with another key"
+    hint = (
+        f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}; "
+        "if it is lost, run `pyplay ledger adopt-key`, which gives up the saved previous contents"
+    )
+    return None if is_same else Diagnostic("ledger-key", message, help=hint)
+
+
+def record_key(ledger: Ledger) -> None:
+    """Make the key that `ledger` was opened with the key of its workspace. Raises LedgerError."""
+
+    def transaction() -> Transaction:
+        document, digest = ledger.document(KEY, ""), _key_digest(ledger)
+        return Transaction(put=[] if document.body == digest else [replace(document, body=digest)])
+
+    update(ledger, transaction)
+
+
+def _key_digest(ledger: Ledger) -> str:
+    return ledger.codec.digest("the ledger's key", secret=True)

@@ -1,13 +1,22 @@
-"""The names that a worker shares with `remote.module_utils.examining`, the host-side code that reports resources.
+"""What a worker exchanges with `remote.module_utils.examining`, the host-side code that reports resources.
 
-A *survey* is the host-side code that reads the state of one kind of resource. A *part* is a source file that is sent to
+A *state reader* is a class in `remote.module_utils.resources` (a `Survey`). A *part* is a source file that is sent to
 the host with a module.
 """
 
 from __future__ import annotations
 
+from dataclasses import field
+from typing import TYPE_CHECKING, Any, TypeAlias
+
 from pyplay.ledger.machines import digest_of
 from pyplay.source.shapes import Result, is_list
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping
+
+    from pyplay.ledger.resources.model import Resource, ResourceId
 
 EXAMINERS = "pyplay.remote.module_utils.examining."
 SURVEYS = "pyplay.remote.module_utils.resources."
@@ -26,6 +35,8 @@ CANDIDATES = "_candidates"
 """The pseudo-argument with the recorded `ids` that a task should keep, and those that other tasks have `taken`."""
 CERTAIN = "_ansible_certain"
 """The key of a probe's result that holds the path of a value which the real call will return, too."""
+OBSERVE = "_ansible_observe"
+Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 
 
 def take_marks(result: Result) -> dict[str, str]:
@@ -36,3 +47,47 @@ def take_marks(result: Result) -> dict[str, str]:
     sent = result.pop(MACHINE, None)
     pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
     return {name: digest_of(name, mark) for name, mark in pairs}
+
+
+def observing_call(
+    ids: Iterable[ResourceId], wishes: Mapping[ResourceId, Mapping[str, Any]] | None = None
+) -> tuple[str, dict[str, Any]]:
+    """Return the module name and arguments of a call that reads the state of the resources `ids`.
+
+    The call must be sent with resource reporting turned on. The host then reports a `READ` for each resource that it
+    can observe, with the current attributes in `after`.
+
+    A path's `wishes` may have `content: False`, which saves reading the file, and the `inventory` of a directory. The
+    host then reports in `contents` what was added to it.
+    """
+    return "ansible.builtin.ping", {OBSERVE: [[*key, wishes[key] if wishes else {}] for key in ids]}
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """The outcome of `examine`.
+
+    Attributes:
+        result: The module's result, as a plain run would see it.
+        resources: The resources that the host reported.
+        contradicted: Whether the host's state differed from the approved call. If so, nothing was changed, and
+            `resources` describes the actual state.
+        secret_options: The options that the module declares as secret, including their aliases.
+        unsure: Whether the real call would first change something that the prediction depends on. For example, apt may
+            refresh its package lists.
+        check: The function that validates the resources of this call.
+        machine: The machine identity of the machine that answered (see `ledger.machines`), if `Terms.identify` asked
+            for it.
+        is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.
+        ids: The ids of the cloud resources that the call manages, as far as they exist.
+    """
+
+    result: Result
+    resources: tuple[Resource, ...] = ()
+    contradicted: bool = False
+    secret_options: tuple[str, ...] = ()
+    unsure: bool = False
+    check: Check | None = None
+    machine: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    is_as_approved: bool = False
+    ids: tuple[str, ...] = ()

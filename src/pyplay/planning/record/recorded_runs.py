@@ -21,8 +21,15 @@ from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
-from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of
-from pyplay.planning.record.same_key import key_problem, record_key
+from pyplay.planning.record.opening import (
+    check_stack,
+    is_new_workspace,
+    key_problem,
+    open_ledger,
+    project_of,
+    record_key,
+    stack_of,
+)
 from pyplay.planning.record.sources import record_sources, sources_digest, sources_of
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err

@@ -23,9 +23,8 @@ from pyplay.ledger.drift import ON_REQUEST, contents_by_stack, drifted_attribute
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import PLACE
-from pyplay.ledger.resources.observation import request
 from pyplay.planning.record.examine import Terms, examine, place_of
-from pyplay.planning.record.protocol import IDS
+from pyplay.planning.record.protocol import IDS, observing_call
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list
@@ -161,7 +160,7 @@ class StateReader:
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(known, seen, key, claims[key])}
         claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}
         if local_keys := {key.id: key for key in claims if key.scope == self.machine}:
-            found = (await examine(connect(route, check_mode=True), *request(local_keys), Terms())).resources
+            found = (await examine(connect(route, check_mode=True), *observing_call(local_keys), Terms())).resources
             answer.observed |= {local_keys[each.id]: each.after for each in found if each.id in local_keys}
         for key, claim in claims.items():
             if key not in answer.observed:

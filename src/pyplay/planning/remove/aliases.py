@@ -15,8 +15,7 @@ from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.remove.dispositions import other_claims
-from pyplay.planning.remove.runs import keep_needed
+from pyplay.planning.remove.dispositions import keep_needed, other_claims
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

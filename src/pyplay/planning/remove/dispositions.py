@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from typing import TYPE_CHECKING, TypeAlias
 
-from pyplay.ledger.model import Claim, LedgerEntry, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.ledger.resources.undo import PARTS, UndoRule
@@ -165,6 +165,21 @@ def hand_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Re
     """
     heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(user,))
     return replace(removal, fate=Disposition.KEEP, reason=reason, heir=heir)
+
+
+def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:
+    """Change `removals` in place, so that the resources which the entries in `staying` need or imply are kept."""
+    implied_by: defaultdict[object, list[Key]] = defaultdict(list)
+    for key, removal in removals.items():
+        for source in removal.claim.along:
+            implied_by[key.scope, source].append(key)
+    while staying:
+        user = staying.pop()
+        needs = [Key(user.key.scope, *need) for need in needs_of(user.key.id, user.needs)]
+        for key in (*needs, *implied_by[user.key.scope, user.key.id]):
+            if key in removals and removals[key].fate is Disposition.REMOVE:
+                removals[key] = replace(removals[key], fate=Disposition.KEEP, reason=f"{describe(user)} needs it")
+                staying.append(removals[key].entry)
 
 
 class _ScopeDecider:

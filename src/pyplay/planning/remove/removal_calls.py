@@ -17,18 +17,20 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
-from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
-from pyplay.ledger.resources.kept import PLACE, merge_undo_data
+from pyplay.ledger.resources.kept import PLACE, merge_undo_data, with_texts
 from pyplay.ledger.resources.undo import PARTS
-from pyplay.ledger.undo_texts import with_texts
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.record.examine import place_of
 from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
+from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.outcomes import batch_of
 from pyplay.planning.remove.rules import bare_name
+from pyplay.planning.render.removals_document import shown_reason
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
 
@@ -330,3 +332,40 @@ def outcome_of(answer: Any) -> RemovalAnswer:
 
 def _texts(value: Any) -> tuple[str, ...]:
     return tuple(each[:8192] for each in value[:100] if isinstance(each, str)) if is_list(value) else ()
+
+
+async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: Connect) -> RemovalAnswer:
+    """Carry out and record `removals`, just before the task that replaces them. All must be in the same scope.
+
+    Nothing is removed unless all of the removals still match the plan.
+    """
+    scope, changing = removals[0].key.scope, [each for each in removals if each.changes]
+    entries = ledger.entries(scope)
+    for removal in removals:
+        current, planned = entries.get(removal.key), removal.entry
+        if current is None or (current.claims, current.ownership, current.tainted) != (
+            planned.claims,
+            planned.ownership,
+            planned.tainted,
+        ):
+            return RemovalAnswer(Status.LEFT, f"{describe(planned)} has been recorded again since the plan")
+    if failure := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
+        return failure
+    outcomes = await RemovalCall(ledger, changing, check=False)(connect)
+    completed = [pair for pair in zip(changing, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
+    if len(completed) == len(changing):
+        completed += [(each, RemovalAnswer(Status.DONE)) for each in removals if not each.changes]
+    update(ledger, lambda: batch_of(ledger.entries(scope), completed))
+    complaints = tuple(text for each in outcomes for text in each.complaints)
+    return _first_failure(changing, outcomes) or RemovalAnswer(Status.DONE, complaints=complaints)
+
+
+def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]) -> RemovalAnswer | None:
+    """Return the outcome that explains why some of `removals` were not made, or None if all were made."""
+    for removal, outcome in zip(removals, (*outcomes, RemovalAnswer(Status.FAILED, "no answer")), strict=False):
+        if outcome.halts:
+            return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
+        if outcome.status in (Status.LEFT, Status.FAILED):
+            reason = shown_reason(removal, outcome.reason)
+            return RemovalAnswer(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
+    return None

@@ -1,6 +1,6 @@
 """`destroy` and `undo`: choose removals from the ledger, probe the hosts, get approval, and remove.
 
-The docstring of this package explains stacks, scopes, claims and dispositions.
+`plan --destroy` makes a plan of the same removals, without steps.
 """
 
 from __future__ import annotations
@@ -8,26 +8,28 @@ from __future__ import annotations
 import shlex
 from contextlib import closing, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.documents import MOVES, RUN
+from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import scope_lock
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.moves import Move, apply_moves, move_change
+from pyplay.planning.model.basis import stale_reasons
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.opening import check_stack, is_new_workspace, locks_of, open_ledger, project_of, stack_of
 from pyplay.planning.record.pending_handlers import read_pending, write_pending
 from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.record.recovery import recover
 from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.choosing import check_can_be_undone, check_own_run, find_run
-from pyplay.planning.remove.dispositions import PlannedResources, decide
+from pyplay.planning.remove.dispositions import PlannedResources, decide, describe
 from pyplay.planning.remove.notifying import naming_handlers
 from pyplay.planning.remove.ordering import edges_of, in_reverse
 from pyplay.planning.remove.remover import FAILED, Remover
-from pyplay.planning.remove.runs import RunUndo
+from pyplay.planning.remove.runs import RunUndo, check_can_be_undone, check_own_run, find_run
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
@@ -35,12 +37,13 @@ from pyplay.planning.render.removals_document import orphans_document
 from pyplay.planning.render.removals_text import totals_text, write_removals
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
+from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
 from pyplay.run.remembering import Remembering
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Sequence
+    from collections.abc import Collection, Generator, Iterable, Iterator, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.ledger.model import Claim, Key, LedgerEntry
@@ -251,3 +254,61 @@ def _left_changed(removals: Sequence[Removal], operation: str) -> int:
     kept = (each for each in named if each.fate is Disposition.KEEP and not each.gone)
     partly = (each for each in removals if each.fate is Disposition.RESTORE and each.reason)
     return len([*kept, *partly])
+
+
+def plan_destroy(project: Project, console: Console) -> Plan:
+    """Return the plan of what `destroy` would do. No host is changed, and no lock is taken. Raises AuthorError."""
+    with closing(open_ledger(project)) as ledger:
+        project.check_limit()
+        stack, remover = stack_of(project), Remover(project, console, ledger)
+        with destroying(remover, stack, project_of(project), locks=False) as decided:
+            removals = remover.probe(remover.spare_shared(decided), diff=True)
+        notes = remover.notes() if ledger.scopes(stack) else (nothing_to_destroy(ledger, stack),)
+        notes += tuple(stack_notes(project, ledger, stack, decided))
+        basis = Basis(
+            lineage=ledger.lineage(),
+            workspace=ledger.workspace,
+            stack=stack,
+            versions={},
+            machines={},
+            project=project_of(project),
+        )
+    orphans = Orphans(removals=tuple(with_actions(naming_handlers(removals))), prunes=True, notes=notes)
+    return Plan(hosts={}, ledger=basis, orphans=orphans, destroys=True)
+
+
+def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) -> int:
+    """Carry out the removals of `plan`, and return the exit code.
+
+    Raises StaleError, and changes nothing, unless a new plan would have the same removals.
+    """
+    with closing(open_ledger(project)) as ledger:
+        _refuse(stale_reasons(plan, ledger, trusts_unchanged=False))
+        remover = Remover(project, console, ledger)
+        with destroying(remover, basis.stack, basis.project, locks=True) as decided:
+            current = with_actions(remover.probe(remover.spare_shared(decided)))
+            _refuse(_differences(plan.orphans.removals, current))
+            return carry_out_destroy(remover, plan.orphans.removals, basis.stack)
+
+
+def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:
+    now = {removal.key: removal for removal in current}
+    for old in planned:
+        new, name = now.pop(old.key, None), f"{describe(old.entry)} on {old.key.scope}"
+        if new is None:
+            yield f"{name} is no longer in the ledger"
+        elif _recorded(new) != _recorded(old):
+            yield f"{name} has been recorded again"
+        elif new.fate is not old.fate:
+            yield f"{name} has changed"
+    yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in now.values())
+
+
+def _recorded(removal: Removal) -> tuple[Any, ...]:
+    return removal.entry.version, removal.entry.run
+
+
+def _refuse(reasons: Iterator[str]) -> None:
+    if reason := next(reasons, ""):
+        message = printable(f"the plan is stale, so nothing was destroyed: {reason}")
+        raise StaleError.of("stale-plan", message, help="make a new plan")

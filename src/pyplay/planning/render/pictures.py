@@ -12,12 +12,14 @@ from typing import TYPE_CHECKING
 from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.engine.render import flattened
 from pyplay.graph.audit import audit
-from pyplay.graph.build import Draft, Orphan, build
+from pyplay.graph.build import Draft, Item, Orphan, build
 from pyplay.graph.document import Picture
 from pyplay.graph.model import Dependency, Reason
-from pyplay.graph.units import Unit, rewrite_tasks
+from pyplay.graph.units import Unit, is_include, rewrite_tasks
+from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.removals import Disposition
 from pyplay.planning.model.steps import HostPlan, Plan
-from pyplay.planning.render.planned_graph import items_of, orphans_of, steps_by_task
+from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.arguments import RAW
 from pyplay.playbook.model import Play, Task, TaskKind
 from pyplay.playbook.walk import tasks_of
@@ -26,13 +28,16 @@ from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Hashable, Iterator, Sequence
+    from collections.abc import Hashable, Iterable, Iterator, Sequence
 
     from pyplay.engine.context import Loader
     from pyplay.engine.graph.analyses import PlayAnalyses
     from pyplay.engine.handlers import Handlers
     from pyplay.graph.analysis import Analysis, HostGroup
     from pyplay.graph.links import Links
+    from pyplay.planning.model.steps import Step
+
+_CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 
 
 def pictures(
@@ -142,3 +147,38 @@ def _strip_flushes(units: list[Unit]) -> list[Unit]:
     """Return `units` without the implicit flushes at the start and end, which add nothing to the graph."""
     explicit_indexes = [number for number, unit in enumerate(units) if not (isinstance(unit, Task) and unit.implicit)]
     return units[explicit_indexes[0] : explicit_indexes[-1] + 1] if explicit_indexes else []
+
+
+def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step]]:
+    """Return the steps of each task. An include gets the steps of all the tasks that it loads."""
+    steps_by_prefix: defaultdict[str, list[Step]] = defaultdict(list)
+    for step in plan.steps:
+        address = stable_address(step.address)
+        while address:
+            steps_by_prefix[address].append(step)
+            address = address.rpartition(SEPARATOR)[0]
+    return {task: steps_by_prefix[task.address] for task in tasks if task.address in steps_by_prefix}
+
+
+def items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
+    """Return what is planned for each item of `task`, or for each task that it includes."""
+    if is_include(task):
+        return tuple(Item(f"> {step.name}{step.key}", _change(step)) for step in steps)
+    items = tuple(Item(step.key if step.key.strip("[]") else f"#{step.item + 1}", _change(step)) for step in steps)
+    return tuple(dict.fromkeys(items)) if task.kind is TaskKind.HANDLER else items
+
+
+def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
+    """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
+    orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
+    for removal in plan.orphans.removals:
+        if removal.fate is not Disposition.RELEASE:
+            name, needs = " ".join(removal.key.id), tuple(map(" ".join, removal.entry.needs))
+            change = removal.fate if plan.orphans.prunes else "orphan"
+            orphans[removal.key.scope].append(Orphan(name, change, needs))
+    return orphans
+
+
+def _change(step: Step) -> str:
+    changes = {step.change_of(resource) for resource in step.resources}
+    return next((change for change in _CHANGES_BY_SEVERITY if change in changes), step.verdict)

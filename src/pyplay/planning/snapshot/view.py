@@ -11,15 +11,17 @@ from __future__ import annotations
 import copy
 import os
 from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from functools import cache
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from jinja2 import UndefinedError
 
 import pyplay
+from pyplay.config.settings import SETTINGS
 from pyplay.planning.model.codec import decode
 from pyplay.planning.model.snapshot import CONTENT, LISTING, OF_PATHS, VARIABLE, Failure, Snapshot
-from pyplay.planning.snapshot.environment import Environment
 from pyplay.planning.snapshot.replay_keys import (
     CURRENT,
     LIVE,
@@ -34,11 +36,59 @@ from pyplay.shipping.search import builtin_directory
 from pyplay.source import inputs
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping
+    from collections.abc import Generator
 
     from pyplay.source.vault import VaultSecrets
 
+_OUTPUT_SETTINGS = (
+    "stdout_callback", "callback", "display_", "show_", "color_", "force_color", "nocolor", "verbos", "progress",
+    "log_path", "json_indent", "tree_directory", "profile_", "junit_", "diff_", "retry_files_",
+    "action_warnings", "deprecation_warnings", "system_warnings", "history",
+)  # fmt: skip
+_ACCESS_SETTINGS = (
+    "ssh_", "private_key_file", "host_key_checking", "timeout", "pkcs11_provider", "forks", "ask_", "vault_",
+    "connection_password_file", "become_password_file", "become_ask_pass",
+)  # fmt: skip
+"""The name prefixes of the settings for output and for access to hosts and vaults."""
 T = TypeVar("T")
+
+
+@cache
+def secret_variables() -> frozenset[str]:
+    """Return the names of the environment variables that hold pyplay's passwords and keys."""
+    return frozenset({"PYPLAY_KEY", *(name for row in SETTINGS if row.secret for name in (row.own_env, *row.env))})
+
+
+@cache
+def _variables(prefixes: tuple[str, ...]) -> frozenset[str]:
+    return frozenset(name for row in SETTINGS if row.name.startswith(prefixes) for name in (row.own_env, *row.env))
+
+
+class Environment(Mapping[str, str]):
+    """The environment variables. Only those that are read are recorded, or replayed: `recall` does that.
+
+    There are two exceptions. pyplay's own secrets and output settings always come from the real environment. For the
+    settings that give access to hosts and vaults, the real value overrides the recorded one if it is set.
+    """
+
+    def __init__(self, recall: Callable[[str], str | None]) -> None:
+        self._recall = recall
+
+    def __getitem__(self, name: str) -> str:
+        if name in secret_variables() or name in _variables(_OUTPUT_SETTINGS):
+            return os.environ[name]
+        value = self._recall(name)
+        if name in _variables(_ACCESS_SETTINGS):
+            value = os.environ.get(name, value)
+        if value is None:
+            raise KeyError(name)
+        return value
+
+    def __iter__(self) -> Iterator[str]:
+        raise TypeError("a plan does not record the whole environment")
+
+    def __len__(self) -> int:
+        return len(os.environ)
 
 
 class SnapshotView(inputs.InputView, ABC):

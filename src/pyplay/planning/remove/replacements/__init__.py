@@ -2,7 +2,9 @@
 
 There are two cases:
 
-- A *forced* replacement (`renewals.py`) recreates a resource under the same name. It happens if the resource is
-  *tainted*, which means that a change to it failed, or if `replace_triggered_by` fires.
-- A task now names a different resource, such as another path (`successors.py`).
+- A *forced* replacement (`choosing.Renewals`) recreates a resource under the same name. It happens if the resource is
+  tainted, or if `replace_triggered_by` fires. It is allowed only if later steps recreate everything that is removed
+  along with the resource.
+- A task now names a different resource, for example after `dest` was edited (`choosing.Successors`). The old resource
+  is removed only if it is an orphan.
 """
