@@ -6,8 +6,8 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Key, LedgerEntry, Unreadable
+from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, text_digest
-from pyplay.ledger.resources.undo import PARTS
 from pyplay.source.booleans import read_boolean
 from pyplay.source.shapes import is_list
 
@@ -20,22 +20,11 @@ if TYPE_CHECKING:
 EXISTS = "(exists)"
 """The pseudo-attribute that drifts when a resource appears or disappears."""
 
-_AGEING = (
-    "expires", "password_expire_min", "password_expire_max", "password_expire_warn", "password_expire_account_disable",
-)  # fmt: skip
-ON_REQUEST = {
-    "path": ("mode", "owner", "group"),
-    "user": ("uid", "group", "groups", "home", "shell", "comment", "password", "password_lock", *_AGEING),
-    "group": ("gid",),
-    "service": ("state", "enabled", "masked"),
-}
-"""By kind of resource, the attributes that a task manages only if it sets the option of the same name."""
 
 _TEXT_OPTIONS = (
     "line", "block", "replace", "value", "job", "minute", "hour", "day", "month", "weekday", "special_time",
     "key_options", "opts", "baseurl",
 )  # fmt: skip
-_MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task only appends the group adm
 
 
 def watched_attributes(
@@ -48,35 +37,14 @@ def watched_attributes(
     """
     if resource.implied or resource.after is None:
         return ()
-    kind = resource.id.kind
-    unmanaged = {FILE_CONTENT, *(name for name in ON_REQUEST.get(kind, ()) if args.get(name) is None)}
-    keeps_content = module == "copy" and str(args.get("force")).lower() in ("false", "no")
-    if kind == "path" and (edits or keeps_content or module == "file"):
-        unmanaged.add("content")
-    if kind == "part" and resource.id.identity.partition("#")[2].startswith("edit:"):
-        # This is the digest of the whole file. Only running the module can show whether the edit is still in place.
-        unmanaged.add("content")
-    if kind == "mount" and args.get("state") in ("present", "absent_from_fstab"):
-        unmanaged.add("mounted")
-    if kind == "mount" and args.get("state") in ("ephemeral", "unmounted"):
-        unmanaged.update(("in_fstab", "content", "src", "fstype"))
-    names = {*resource.after, *resource.unknown}
-    if "version" in names and not pinned:
-        unmanaged.add("version")
+    names = {*resource.after, *resource.unknown} - {FILE_CONTENT}
+    if edits and resource.id.kind == "path":
+        names.discard("content")
+    if not pinned:
+        names.discard("version")
     if args.get("update_password") == "on_create":
-        unmanaged.add("password")
-    if kind == "user" and (appended := _appended_groups(resource, args)):
-        names = names - {"groups"} | {_MEMBERSHIP + group for group in appended}
-    return tuple(sorted(names - unmanaged))
-
-
-def _appended_groups(user: Resource, args: ModuleOptions) -> set[str]:
-    """Return the groups that a call with `append` asks for, or none if they are secret or not given by name."""
-    groups = args.get("groups") or ()
-    if not read_boolean(args.get("append")) or "groups" in user.secret:
-        return set()
-    names = {name.strip() for item in (groups if is_list(groups) else [groups]) for name in str(item).split(",")} - {""}
-    return set() if any(name.isdigit() for name in names) else names
+        names.discard("password")
+    return tuple(sorted(kind_of(resource.id.kind).managed(names, resource, module, args)))
 
 
 def groups_of(attributes: Mapping[str, Any]) -> set[str]:
@@ -87,12 +55,12 @@ def groups_of(attributes: Mapping[str, Any]) -> set[str]:
 
 def watched_groups(watched: Iterable[str]) -> set[str]:
     """Return the groups whose membership is among the `watched` attributes."""
-    return {name.removeprefix(_MEMBERSHIP) for name in watched if name.startswith(_MEMBERSHIP)}
+    return {name.removeprefix(MEMBERSHIP) for name in watched if name.startswith(MEMBERSHIP)}
 
 
 def names_to_watch(attributes: Mapping[str, Any]) -> list[str]:
     """Return the names under which a claim may watch one of `attributes`."""
-    return [*attributes, *(_MEMBERSHIP + group for group in groups_of(attributes))]
+    return [*attributes, *(MEMBERSHIP + group for group in groups_of(attributes))]
 
 
 def is_pinned(args: ModuleOptions) -> bool:
@@ -116,7 +84,7 @@ def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str
     contents: dict[str, str] = {}
     for claim in entry.claims:
         args = arguments(claim.arguments) or {}
-        if entry.key.kind in PARTS and args:
+        if kind_of(entry.key.kind).is_part and args:
             contents[claim.stack] = repr([args.get(name) for name in _TEXT_OPTIONS] if claim.present else None)
         elif "content" in claim.watched and claim.module.endswith("copy") and args.get("checksum"):
             contents[claim.stack] = args["checksum"]

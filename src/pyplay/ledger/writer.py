@@ -258,8 +258,7 @@ def _has_new_attributes(previous: LedgerEntry | None, entry: LedgerEntry) -> boo
 
 
 def _removes_tree(resource: Resource) -> bool:
-    is_directory = (resource.before or {}).get("type") == "directory"
-    return resource.change is Change.REMOVE and is_directory and not resource.endpoint
+    return resource.removes_tree and not resource.endpoint
 
 
 def _place(key: Key) -> str:

@@ -11,6 +11,7 @@ from collections import Counter
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change
 
 if TYPE_CHECKING:
@@ -23,8 +24,7 @@ _MAX_REMOVED_TREES = 100
 _MAX_MISSING = 1_000
 _MAX_MEMBERS = 500_000
 _MAX_PATH_BYTES = 1 << 28
-_MAX_MISSING_SOFTWARE = 16
-_SOFTWARE = ("unit", "program", "package")  # a plan searches all written paths for each of these
+_MAX_MISSING_SOFTWARE = 16  # a plan searches all written paths for each
 _MAX_IMPLIED_BYTES = 1 << 20  # if one name alone exceeds _LINK_BYTES
 _LINK_BYTES = 2048  # for the links from implied resources to named ones, per reported resource
 _RESOURCE_COST = 2048  # bytes that a resource takes in plans and the ledger, besides its text
@@ -39,18 +39,18 @@ def exceeded_bound(resources: Sequence[Resource]) -> str:
     paths = _paths(resources)
     if sum(map(len, paths)) > _SAFE_PATH_LENGTH and sum(map(_ancestor_bytes, paths)) > _MAX_PATH_BYTES:
         return "their paths are too many and too deep"
-    if len({key for each in resources for key in each.missing if key.kind in _SOFTWARE}) > _MAX_MISSING_SOFTWARE:
+    missing = {key for resource in resources for key in resource.missing}
+    if sum(kind_of(key.kind).is_software for key in missing) > _MAX_MISSING_SOFTWARE:
         return "too much of the software that they need is missing"
     if len(resources) < 2:
         return ""
     longest = max((len(resource.id.identity) for resource in resources if not resource.implied), default=0)
-    missing = {key for resource in resources for key in resource.missing}
     exceeded = {
         "a very long name implies too many others": longest > _LINK_BYTES
         and longest * sum(resource.implied for resource in resources) > _MAX_IMPLIED_BYTES,
         "one of them is repeated too often": max(Counter(resource.id for resource in resources).values())
         > _MAX_REPEATS,
-        "too many directories are removed": sum(map(_removes_tree, resources)) > _MAX_REMOVED_TREES,
+        "too many directories are removed": sum(each.removes_tree for each in resources) > _MAX_REMOVED_TREES,
         "too many of their dependencies are missing": len(missing) > _MAX_MISSING,
         "they have too many attributes and dependencies": sum(map(_count_members, resources)) > _MAX_MEMBERS,
     }
@@ -111,10 +111,6 @@ def _paths(resources: Sequence[Resource]) -> list[str]:
 def _ancestor_bytes(path: str) -> int:
     """Estimate the memory that all parent paths of `path` take. On average, each is half as long as `path`."""
     return (path.count("/") + path.count("#")) * (len(path) // 2 + _OVERHEAD)
-
-
-def _removes_tree(resource: Resource) -> bool:
-    return resource.change is Change.REMOVE and (resource.before or {}).get("type") == "directory"
 
 
 def _count_members(resource: Resource) -> int:

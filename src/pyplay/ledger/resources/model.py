@@ -51,6 +51,11 @@ class ResourceId(NamedTuple):
     kind: str
     identity: str
 
+    @property
+    def file(self) -> str:
+        """The path of the resource itself, or of the file that it is a part of. A `#` in that stays escaped."""
+        return self.identity if self.kind == "path" else self.identity.partition("#")[0]
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Resource:
@@ -111,3 +116,8 @@ class Resource:
     def changes(self) -> bool:
         """Whether the resource is altered."""
         return self.change not in _NO_CHANGE
+
+    @property
+    def removes_tree(self) -> bool:
+        """Whether the resource is a directory that is removed."""
+        return self.change is Change.REMOVE and (self.before or {}).get("type") == "directory"

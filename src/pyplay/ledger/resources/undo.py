@@ -11,8 +11,6 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-PARTS = frozenset({"authorized_key", "cron", "known_host", "mount", "part", "sysctl", "yum_repository"})
-"""The kinds of resource that are part of a file's text. Their identity starts with the file's path and `#`."""
 
 SHAPE = (
     "{remove: {state: absent}}; the other keys are restore, options and same (lists), roll_back and unless (mappings), "

@@ -11,7 +11,7 @@ from pyplay.actions.spec import names_in, options_in
 from pyplay.actions.tables import action_table, read_table, with_module_options
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.ledger.drift import ON_REQUEST
+from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.lifecycle.rules import EVERYTHING, Rules, option_path
 from pyplay.shipping.search import builtin_directory
@@ -26,7 +26,8 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 _FILE_OPTIONS = ("owner", "group", "mode", "attributes", "seuser", "serole", "setype", "selevel")
-_ALWAYS_KNOWN = frozenset({EVERYTHING, "content", "target", "version", *_FILE_OPTIONS}).union(*ON_REQUEST.values())
+_ON_REQUEST = [name for kind in KINDS.values() for name in kind.on_request]
+_ALWAYS_KNOWN = frozenset({EVERYTHING, "content", "target", "version", *_FILE_OPTIONS, *_ON_REQUEST})
 
 
 def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
@@ -92,7 +93,7 @@ def call_without(
     Raises ActionRefused if such a value is needed and `applied` is None.
     """
     new_args = copy.deepcopy(dict(args))
-    optional = ON_REQUEST.get("path" if resource.id.kind == "part" else resource.id.kind, ())
+    optional = kind_of("path" if resource.id.kind == "part" else resource.id.kind).on_request
     if module == "copy" and "content" in ignored:
         attributes = {name: args[name] for name in _FILE_OPTIONS if args.get(name, "preserve") != "preserve"}
         module, new_args = "file", {"path": resource.id.identity, **attributes}

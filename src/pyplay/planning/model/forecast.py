@@ -177,7 +177,7 @@ class Forecast:
 
 
 def _lines_of(part: Resource) -> tuple[str, Any]:
-    return part.id.identity.partition("#")[0], (part.before or {}).get("content")
+    return part.id.file, (part.before or {}).get("content")
 
 
 def _directories_above(path: str) -> Iterator[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.steps import Verdict
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
@@ -26,7 +25,7 @@ def inventory_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | N
 
     If the plan has no inventory, whatever is newer than the time `planned_at` counts as added.
     """
-    if resource.change is not Change.REMOVE or (resource.before or {}).get("type") != "directory":
+    if not resource.removes_tree:
         return None
     return resource.contents or ({"since": planned_at} if f"{resource.id.identity}/" in resource.writes else None)
 

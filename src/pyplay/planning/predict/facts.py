@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.resources.kinds import KINDS
 from pyplay.planning.model.forecast import OPAQUE, Forecast
 from pyplay.source.shapes import is_map
 from pyplay.templating.unknowns.value import Unknown
@@ -25,12 +26,6 @@ _STABLE = (
 )  # fmt: skip
 """The prefixes of the facts that commands and packages are assumed not to change."""
 
-_ALTERED_BY_KIND = {
-    "hostname": ("hostname", "nodename", "fqdn", "domain"),
-    "mount": ("mounts",),
-    "selinux": ("selinux",),
-    "user": ("user_shell", "user_gecos"),
-}
 _ALTERED_BY_PATH = {
     "/etc/ansible/facts.d/": ("local",),
     "/etc/hosts": ("fqdn", "domain"),
@@ -41,7 +36,7 @@ _ALTERED_BY_PATH = {
 def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
     """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
     by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
-    causes = [(forecast.changes_kind(kind), names) for kind, names in _ALTERED_BY_KIND.items()]
+    causes = [(forecast.changes_kind(name), kind.facts) for name, kind in KINDS.items() if kind.facts]
     causes += [(forecast.writes(path), names) for path, names in by_path.items()]
     altered = {name: cause for cause, names in causes if cause for name in names}
     opaque = forecast.task_with_mark(OPAQUE)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.model import SECRET_TEXT
-from pyplay.ledger.resources.undo import PARTS
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.reports import key_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
@@ -61,7 +61,7 @@ class OtherStacks:
     def _read_secret_files(self, scope: str) -> Mapping[str, str]:
         """Return the files that may hold a secret that the plan cannot mask, each with the words for that."""
         return {
-            entry.key.identity if entry.key.kind == "path" else entry.key.identity.partition("#")[0]: (
+            entry.key.id.file: (
                 f"a task of {claim.stack} wrote a secret to its file"
                 if all(each.stack == claim.stack for each in entry.claims)
                 else f"its file holds a secret, and a task of {claim.stack} writes to it too"  # whose is not recorded
@@ -92,10 +92,12 @@ class OtherStacks:
                     is_rewritten = (
                         each.before and each.after and each.before.get("content") != each.after.get("content")
                     )
-                    if each.changes if each.id.kind in PARTS else "checksum" in call.args and is_rewritten:
+                    if each.changes if kind_of(each.id.kind).is_part else "checksum" in call.args and is_rewritten:
                         steps[key_of(name, step, each)][id(step)] = step
         entries = self._ledger.find(list(steps)) if steps else {}
-        for scope in {key.scope for key in steps.keys() - entries.keys() if key.kind in PARTS}:  # it may be encrypted
+        for scope in {
+            key.scope for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part
+        }:  # it may be encrypted
             entries |= {key: entry for key, entry in self._ledger.entries(scope).items() if key in steps}
         for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):

@@ -9,6 +9,7 @@ from __future__ import annotations
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
 from pyplay.planning.model.steps import Call, Verdict
@@ -174,6 +175,6 @@ def _provider(lacks: Any, forecast: Forecast) -> str:
 
 def _is_predicted(needed: ResourceId, forecast: Forecast) -> bool:
     """Whether an earlier task may create the resource `needed`."""
-    if needed.kind in ("unit", "program", "package"):  # these are created by writing files
+    if kind_of(needed.kind).is_software:
         return PossibleObjects(paths={path.rstrip("/") for path in forecast.paths}).may_contain(*needed)
     return forecast.provides(needed)

@@ -284,10 +284,8 @@ def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
 
 
 def _unchanged_resource(entry: LedgerEntry) -> Resource:
-    kind, identity = entry.key.id
-    path = identity if kind == "path" else identity.partition("#")[0]
+    path, state = entry.key.id.file, entry.attributes
     paths = (path,) if path.startswith("/") else ()
-    state = entry.attributes
     return Resource(
         id=entry.key.id, change=Change.NONE, before=state, after=state, needs=entry.needs, reads=paths, writes=paths
     )

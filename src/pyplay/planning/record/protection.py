@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.ledger.model import Key, LedgerEntry
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.planning.model.basis import planned_hosts
@@ -66,7 +67,7 @@ class Protections:
         `attempt` describes the operation for the message, such as "prune would remove". If `whole` is true, the
         resources inside a directory count, too. If `lifts` is true, the stack's own rule for `key` does not count.
         """
-        prefixes = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
+        prefixes = (key.identity + "/", key.identity + "#") if whole and kind_of(key.kind).is_container else ()
         inside = (other for prefix in prefixes for other in self._paths.starting_with(prefix) if other != key)
         is_protected = key in (self._by_other_stacks if lifts else self._rules)
         for protected in islice(chain([key] if is_protected else (), inside), _MAX_SHOWN):

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, SELECTOR
 from pyplay.ledger.receipts import portable_arguments
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Resource
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
@@ -109,7 +110,7 @@ class Secrecy:
             return holds_secret(value, self._secrets) or any(each in text for each in values for text in _texts(value))
 
         before, after, identity = resource.before or {}, resource.after or {}, resource.id.identity
-        names = {"password"} if resource.id.kind == "user" else set[str]()
+        names = set(kind_of(resource.id.kind).secret)
         if self._private:
             names |= {*before, *after} - {"type"}
         elif reveals_secret([*before.values(), *after.values()]):

@@ -19,10 +19,11 @@ from pyplay.ledger import intents
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.drift import ON_REQUEST, contents_by_stack, drifted_attributes, is_put_back
+from pyplay.ledger.drift import contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import PLACE
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.record.examine import Terms, examine, place_of
 from pyplay.planning.record.protocol import IDS, observing_call
 from pyplay.playbook.action_table import DATA, traits_of
@@ -269,7 +270,7 @@ def _without_unrequested(
     known = [args for args in calls if args is not None]
     if observed is None or key.kind not in ("user", "service") or len(known) < len(calls):
         return observed
-    unset = {name for name in ON_REQUEST[key.kind] if all(args.get(name) is None for args in known)}
+    unset = {name for name in kind_of(key.kind).on_request if all(args.get(name) is None for args in known)}
     return {name: value for name, value in observed.items() if name not in unset}
 
 

@@ -15,9 +15,10 @@ from dataclasses import field
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
-from pyplay.ledger.resources.undo import PARTS, UndoRule
+from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import NO_NEIGHBOURS, Disposition, Neighbours, Removal
 from pyplay.planning.remove.order import in_order, needs_of, users_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -27,7 +28,6 @@ if TYPE_CHECKING:
 
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
-_TREES = ("archive", "tree", "checkout")
 _FUTURE_RUN = "~"  # sorts after the name of any run
 _UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
@@ -202,7 +202,7 @@ class _ScopeDecider:
         parts: defaultdict[str, dict[str, str]] = defaultdict(dict)
         self._relied_on: dict[str, str] = {}  # by file: the latest result of `_relies_on_runs_before` for its parts
         for name in self.holders:
-            if name.kind in PARTS:
+            if kind_of(name.kind).is_part:
                 file = _file_of(name)
                 parts[file][name.identity] = name.kind
                 self._relied_on[file] = max(self._relied_on.get(file, ""), self._relies_on_runs_before(name))
@@ -285,7 +285,8 @@ class _ScopeDecider:
         for claim in self._staying[user] if planned is None else ():
             needs.update(users_of(claim.route))
         # A newer archive or tree does not claim the files that it has in common with the old one.
-        trees = [path for path in planned.writes if path.endswith("/")] if planned and user.kind in _TREES else []
+        writes = planned.writes if planned and kind_of(user.kind).is_tree else ()
+        trees = [path for path in writes if path.endswith("/")]
         if planned is not None and (members := set(planned.members.split())):
             inside = (name for path in trees for name in implied.starting_with(path))
             needs.update(name for name in inside if text_digest(name.identity)[:12] in members)
@@ -305,7 +306,7 @@ class _ScopeDecider:
             kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)
         ):
             removal = replace(removal, neighbours=self._services)
-        if kind not in PARTS or not removal.changes:
+        if not kind_of(kind).is_part or not removal.changes:
             return removal
         file = _file_of(removal.key.id)
         if file in self._wanted.whole:
@@ -331,4 +332,4 @@ class _ScopeDecider:
 
 def _file_of(part: ResourceId) -> str:
     """Return the path of the file that contains `part`. In an identity, a `#` in the path is escaped as `//23`."""
-    return part.identity.partition("#")[0].replace("//23", "#")
+    return part.file.replace("//23", "#")

@@ -6,18 +6,13 @@ import heapq
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.planning.model.removals import Removal
-
-_RANKS = {"service": -2, "cron": -1, "mount": 1, "package": 2, "user": 3, "group": 4}
-"""The order in which kinds are removed, lowest first. Other kinds have rank 0.
-
-The order reflects implicit dependencies. A service needs its files and packages, and files belong to users.
-"""
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
@@ -27,11 +22,11 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
     contains `resource` itself.
     """
     needs = set(stated)
-    paths = [item.identity for item in (resource, *needs) if item.kind in ("path", "checkout")]
+    paths = [item.identity for item in (resource, *needs) if kind_of(item.kind).is_container]
     if resource.kind == "mount":
         paths.append(resource.identity.partition("#")[2])
     elif resource.kind != "path":
-        paths.append(resource.identity.partition("#")[0])
+        paths.append(resource.file)
     for path in paths:
         ancestor = path
         while ancestor.startswith("/"):
@@ -47,7 +42,7 @@ def users_of(route: Mapping[str, Any]) -> list[ResourceId]:
 
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
     """Return the removals of one machine in execution order. Unrelated resources are removed newest first."""
-    ranked = sorted(removals, key=lambda item: (_RANKS.get(item.key.kind, 0), -item.claim.order, item.key))
+    ranked = sorted(removals, key=lambda item: (kind_of(item.key.kind).rank, -item.claim.order, item.key))
     numbers = {item.key.id: number for number, item in enumerate(ranked)}
     needs = [[numbers[need] for need in needs_of(item.key.id, item.entry.needs) if need in numbers] for item in ranked]
     users = Counter(need for item in needs for need in item)

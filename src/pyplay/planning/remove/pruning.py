@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Ownership
-from pyplay.ledger.resources.undo import PARTS
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.protection import check_removals, refuse
@@ -108,7 +108,7 @@ def _probe_removals(
     _check_max_prune(remover.project, others)
     probed = remover.probe([*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
-        probed = tuple(each if each.key.kind in PARTS else replace(each, diff=None) for each in probed)
+        probed = tuple(each if kind_of(each.key.kind).is_part else replace(each, diff=None) for each in probed)
     return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
 
 

@@ -22,7 +22,7 @@ from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.kept import PLACE, merge_undo_data, with_texts
-from pyplay.ledger.resources.undo import PARTS
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.record.examine import place_of
 from pyplay.planning.record.protocol import IDS
@@ -121,7 +121,7 @@ class RemovalCall:
         """
         kept, claim = self._undo_data(removal), removal.claim
         is_path = removal.key.kind == "path" and _is_direct(removal)
-        if removal.fate is Disposition.REMOVE and removal.key.kind not in PARTS:
+        if removal.fate is Disposition.REMOVE and not kind_of(removal.key.kind).is_part:
             # For a path, the host checks that it belongs to the user who claims to have created it.
             return claim.route if is_path or not _other_creator(removal, kept) else None
         users = set(kept.get("users", ()))

@@ -20,7 +20,7 @@ from pyplay.ledger.machines import aliases
 from pyplay.ledger.model import IDENTITY, Transaction
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kept import is_original_lost
-from pyplay.ledger.resources.undo import PARTS
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.aliases import keep_shared
@@ -68,7 +68,7 @@ def _resources(removal: Removal) -> list[tuple[str, str]]:
     if IDENTITY in removal.entry.secret:
         return [("", "")]
     kind, identity = removal.key.kind, removal.entry.shown.identity
-    if (kind not in PARTS and kind != "acl") or not identity.startswith("/"):  # a user's crontab has no path
+    if (not kind_of(kind).is_part and kind != "acl") or not identity.startswith("/"):  # a user's crontab has no path
         return [(kind, identity)]
     path, _, selector = identity.partition("#")
     return [("path", path.replace("//23", "#")), *([(kind, selector)] if kind in ("mount", "sysctl") else ())]

@@ -7,6 +7,7 @@ import re
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.remove.order import needs_of, users_of
 
@@ -16,8 +17,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import LedgerEntry
     from pyplay.planning.model.steps import Step
 
-# The `reads` of other kinds include optional files.
-_KINDS_WITH_SOURCES = ("path", "part", "archive", "tree", "patch", "checkout")
 _EXPANDED_ON_HOST = re.compile(r"^~[^/]*|\$\w+|\$\{\w+\}")
 _MAX_LINKS = 8  # links that are followed in one path; they may form a cycle
 
@@ -31,7 +30,7 @@ class Uses:
     """
 
     def __init__(self, entries: Iterable[LedgerEntry]) -> None:
-        paths = [entry for entry in entries if entry.key.kind in ("path", "checkout")]
+        paths = [entry for entry in entries if kind_of(entry.key.kind).is_container]
         self._paths = [entry.key.identity for entry in paths]
         targets = {entry.key.identity: (entry.attributes or {}).get("target") for entry in paths}
         self._links = {path: target for path, target in targets.items() if isinstance(target, str)}
@@ -66,7 +65,7 @@ def _sources(step: Step) -> Iterator[str]:
     creates = (step.arguments or {}).get("creates")
     for resource in step.resources:
         is_needed = creates if resource.change is Change.READ else resource.after is not None
-        if resource.id.kind in _KINDS_WITH_SOURCES and is_needed:
+        if kind_of(resource.id.kind).needs_its_reads and is_needed:
             yield from (path.rstrip("/") for path in resource.reads)
 
 

@@ -6,8 +6,8 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.ledger.resources.undo import PARTS
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement, change_for
 from pyplay.planning.model.reports import claimant_of, key_of
@@ -125,9 +125,10 @@ class Renewals:
         removals = [
             own_disposition(item, item.claims, self._inputs.rules, with_data=False)
             for item in present
-            if item.key.id in extent and (item.key.kind not in PARTS or item.ownership is not Ownership.OBSERVED)
+            if item.key.id in extent
+            and (not kind_of(item.key.kind).is_part or item.ownership is not Ownership.OBSERVED)
         ]
-        needed = {item for item in extent if item.kind not in ("path", "checkout")}
+        needed = {item for item in extent if not kind_of(item.kind).is_container}
         ending = {item.key: item.claims for item in self._inputs.orphans.get(scope, ())}
         obstacles = [self._obstacle(number, item, extent, ending.get(item.key, ())) for item in removals]
         obstacles += [f"{describe(e)} needs it" for e in present if e.key.id not in extent and needed & set(e.needs)]
@@ -155,9 +156,9 @@ class Renewals:
     def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId], ending: Sequence[Claim]) -> str:
         """Return why a forced replacement must not remove this resource, or "". `ending` are its claims that end."""
         name, key = describe(removal.entry), removal.key
-        if removal.fate is not Disposition.REMOVE and not (removal.changes and key.kind in PARTS):
+        if removal.fate is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
             return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
-        option = {"user": "uid", "group": "gid"}.get(key.kind)
+        option = kind_of(key.kind).number_option
         if option and (self._steps[number].arguments or {}).get(option) is None:
             return f"without `{option}`, {name} could get another number and lose its files"
         own = [claim for claim in removal.claims if not claim.implied]

@@ -6,8 +6,8 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import ON_DESTROY, LedgerEntry
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.path_index import PathIndex
-from pyplay.ledger.resources.undo import PARTS
 from pyplay.planning.model.forecast import OPAQUE, Effect
 
 if TYPE_CHECKING:
@@ -15,16 +15,13 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import ResourceId
 
-_IN_FILES = frozenset({"path", "checkout", "archive", *PARTS}) - {"cron", "mount", "sysctl"}
-"""The kinds of resource whose removal affects only one path, the one with which their identity starts."""
-
 
 def outermost(resources: Iterable[ResourceId], containers: Iterable[ResourceId]) -> set[ResourceId]:
     """Return the `resources` that are not inside any of the directories among `containers`.
 
     This takes linear time, since a host may report thousands of resources.
     """
-    paths = {item.identity for item in containers if item.kind in ("path", "checkout")}
+    paths = {item.identity for item in containers if kind_of(item.kind).is_container}
     return {item for item in resources if not _is_inside(item.identity, paths)}
 
 
@@ -45,10 +42,10 @@ def extent_of(
     while pending:
         item = pending.pop()
         found = implied_by[item] if with_implied or item.kind == "archive" else []
-        if item.kind in ("path", "checkout"):
+        if kind_of(item.kind).is_container:
             found = [*found, *paths.take(item.identity + "/"), *paths.take(item.identity + "#")]
         for other in found:
-            if other not in extent and (other.kind not in ("path", "checkout") or other.identity not in ancestors):
+            if other not in extent and (not kind_of(other.kind).is_container or other.identity not in ancestors):
                 extent.add(other)
                 pending.append(other)
     return extent
@@ -68,7 +65,7 @@ def effect_of_removing(task: str, roots: Collection[ResourceId], entries: Collec
     has_actions = any(
         ON_DESTROY in claim.lifecycle for item in entries if item.key.id in extent for claim in item.claims
     )
-    if has_actions or any(item.kind not in _IN_FILES and item.kind != "data" for item in extent):
+    if has_actions or any(not kind_of(item.kind).affects_one_path and item.kind != "data" for item in extent):
         return Effect(task=task, marks=(OPAQUE,))
-    paths = {item.identity if item.kind == "path" else item.identity.partition("#")[0] for item in extent}
+    paths = {item.file for item in extent}
     return Effect(task=task, paths=tuple(path + "/" for path in sorted(paths) if path.startswith("/")))

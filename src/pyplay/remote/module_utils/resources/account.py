@@ -1,8 +1,5 @@
 """Surveys for the resource kinds `user` and `group`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is the user's or group's name.
 """
 
@@ -67,6 +64,8 @@ def _default_home(name):
 class Group(Survey):
     """The survey for the module `group`."""
 
+    kind = "group"
+
     def targets(self):
         """Return the group."""
         group = _group_target(
@@ -76,9 +75,16 @@ class Group(Survey):
         group.opaque = group.before is not None and group.wanted not in ({}, group.before)
         return [group]
 
+    @classmethod
+    def observer(cls, _module):
+        """Read a group by its name."""
+        return observe_group
+
 
 class User(Survey):
     """The survey for the module `user`."""
+
+    kind = "user"
 
     def targets(self):
         """Return the user. Also return the group, home and SSH key, if they are created or removed with the user."""
@@ -99,6 +105,11 @@ class User(Survey):
                 implied.append(_group_target(name, args["local"], {}, implied=True))
                 user.need("group", name, exists=False)
         return implied + [user] + self._home_targets(user)
+
+    @classmethod
+    def observer(cls, _module):
+        """Read a user by its name."""
+        return observe_user
 
     def _wanted(self, new):
         args = self.args

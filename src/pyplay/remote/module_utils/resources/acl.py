@@ -1,8 +1,5 @@
 """The survey for the resource kind `acl`, which is one entry of an access control list.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `PATH#[default:]TYPE:NAME`, such as `/srv/data#user:deploy`.
 """
 

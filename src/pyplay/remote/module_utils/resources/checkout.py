@@ -1,8 +1,5 @@
 """Surveys for the resource kind `checkout`, a git or Subversion working copy.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is the working copy's path, with symlinks resolved.
 """
 
@@ -17,6 +14,8 @@ from pyplay.remote.module_utils.resources.target import Target
 
 class Checkout(Survey):
     """The base class of the surveys for version control modules."""
+
+    kind = "checkout"
 
     def checkout(self, observe, version):
         """Return targets for the missing parent directories, followed by the working copy.
@@ -50,6 +49,12 @@ class Checkout(Survey):
             target.set_moving(name, value, local=bool(local_paths(self.args["repo"])))
         if target.before and target.before["modified"]:
             target.derived["modified"] = False
+
+    def state_to_save(self, target):
+        """Return whether the directory of a new working copy is there already, and holds something."""
+        if target.before is None and os.path.isdir(target.identity):
+            return {"directory": "used" if os.listdir(target.identity) else "empty"}
+        return {}
 
 
 class Git(Checkout):

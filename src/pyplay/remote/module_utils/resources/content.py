@@ -1,7 +1,4 @@
-"""Surveys for the modules that manage the whole content of a file: copy, template, assemble and get_url.
-
-A *survey* finds the resources that a module call manages or reads, and describes each as a `Target` (see `survey`).
-"""
+"""Surveys for the modules that manage the whole content of a file: copy, template, assemble and get_url."""
 
 import os
 

@@ -1,8 +1,5 @@
 """Surveys for the resource kinds `package` and `selection` on Debian systems.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `NAME:ARCHITECTURE`. A package for the architecture `all` is listed under the host's architecture.
 """
 
@@ -14,7 +11,7 @@ from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.module import LACKS
 from pyplay.remote.module_utils.packaging import apt
 from pyplay.remote.module_utils.resources.settings_files import SettingsFiles
-from pyplay.remote.module_utils.resources.survey import UNSURE, Survey
+from pyplay.remote.module_utils.resources.survey import UNSURE, Survey, UnobservableError
 from pyplay.remote.module_utils.resources.target import Target
 
 STATUS = "/var/lib/dpkg/status"
@@ -82,9 +79,16 @@ class Database:
         return [key for key, fields in self.known().items() if name in re.split(r"[ ,]", fields.get("Provides", ""))]
 
 
+def _observed_database():
+    if not os.path.exists(STATUS):
+        raise UnobservableError
+    return Database()
+
+
 class Packages(Survey):
     """The survey for the module `apt`."""
 
+    kind = "package"
     has_side_effects = True
 
     def __init__(self, module, code, paths):
@@ -107,6 +111,18 @@ class Packages(Survey):
             reads = SOURCES + ([self.paths.real(args["deb"])] if args["deb"] and "://" not in args["deb"] else [])
             targets.append(Target.read("path", apt.LISTS, reads=reads if needs_solver else ()))
         return targets
+
+    @classmethod
+    def observer(cls, _module):
+        """Read packages from one snapshot of dpkg's database."""
+        database = _observed_database()
+
+        def observe(identity):
+            if "#" in identity:  # dnf's installroot, which cannot be looked up with dpkg
+                raise UnobservableError
+            return database.package(identity)
+
+        return observe
 
     def _matching_identities(self, spec):
         identity = self.database.identity(spec.name)
@@ -212,9 +228,16 @@ class Packages(Survey):
 class Selection(Survey):
     """The survey for the module `dpkg_selections`."""
 
+    kind = "selection"
+
     def targets(self):
         """Return the selection of the package."""
         identity, wanted = Database().identity(self.args["name"]), {"selection": self.args["selection"]}
         target = Target("selection", identity, lambda: Database().selection(identity), wanted, writes=[STATUS])
         target.need("package", identity, target.before is not None)
         return [target]
+
+    @classmethod
+    def observer(cls, _module):
+        """Read selections from one snapshot of dpkg's database."""
+        return _observed_database().selection

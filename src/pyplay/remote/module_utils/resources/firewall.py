@@ -1,8 +1,5 @@
 """The survey for the resource kind `iptables`, which is a chain, a chain's policy or a rule.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `VERSION TABLE CHAIN`, followed by `policy` or by the rule's arguments.
 """
 

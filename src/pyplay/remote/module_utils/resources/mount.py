@@ -1,8 +1,5 @@
 """The survey for the resource kind `mount`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `FSTAB#POINT`, such as `/etc/fstab#/srv`. Swap has no mount point, so its source is used instead.
 """
 
@@ -69,6 +66,11 @@ class Mount(part.PartSurvey):
             return with_parents(paths, path_target(paths, point, {"type": "directory"}, implied=True)) + targets
         return ([] if self.present else [path_target(paths, point, None, implied=True)]) + targets
 
+    @classmethod
+    def observer(cls, _module):
+        """Read a mount from its fstab file and the kernel."""
+        return observe
+
     def revise(self, targets, _result):
         """Add the fstab line that the mount will have, and whether it will be mounted."""
         for mount in targets[-1:]:
@@ -79,3 +81,15 @@ class Mount(part.PartSurvey):
                 line, _MOUNTED.get(self.args["state"], bool(mount.before and mount.before["mounted"]))
             )
             mount.wanted, mount.derived = None if after is None else {}, after or {}
+
+    @staticmethod
+    def undo_live_state(context, item, point):
+        """Unmount `point` if pyplay mounted it."""
+        mounted_by_pyplay = (item["applied"] or {}).get("mounted") and not (item["former"] or {}).get("mounted")
+        if not mounted_by_pyplay or point not in context.mount_points():
+            return False
+        if context.check:
+            context.gone.add("mount " + point)
+        else:
+            context.module.run_command([context.module.find_program("umount", required=True), point], check=True)
+        return True

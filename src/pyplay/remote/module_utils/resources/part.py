@@ -1,8 +1,5 @@
 """Surveys for the resource kind `part`: a line or block within a text file.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `PATH#SELECTOR`. The *selector* says how to find the part in the file:
 
 - `regexp:PATTERN` or `text:STRING`: the lines that match the pattern or contain the string.
@@ -93,13 +90,6 @@ def select_text(selector, lines):
     return {}
 
 
-def observe(identity):
-    """Return the attributes of a line or a block. Raises UnobservableError for an `edit:` selector."""
-    if split(identity)[1].startswith("edit:"):
-        raise UnobservableError
-    return observe_with(select_text, identity)
-
-
 class PartSurvey(PathSurvey):
     """The base class of surveys for modules that edit part of one file.
 
@@ -171,6 +161,14 @@ class PartSurvey(PathSurvey):
                 target.wanted = None if after is None else target.wanted or {}
                 target.derived = {name: after[name] for name in after or () if name not in target.wanted}
 
+    @staticmethod
+    def undo_live_state(_context, _item, _selector):
+        """When a part is undone, also restore what it has done to the running system. Return whether that was needed.
+
+        `undo.take_back` explains the `item`.
+        """
+        return False
+
 
 def _select_edit(_selector, lines):
     return content_of(lines) or {}
@@ -192,6 +190,17 @@ class TextSurvey(PartSurvey):
             self.select = _select_edit
         part = self.part(self.paths.real(args["path"]), selector)
         return self.with_file([part], bool(args.get("create")), makes_parents=True)
+
+    @classmethod
+    def observer(cls, _module):
+        """Read a line or a block from its file. An `edit:` selector cannot be found again."""
+
+        def observe(identity):
+            if split(identity)[1].startswith("edit:"):
+                raise UnobservableError
+            return observe_with(select_text, identity)
+
+        return observe
 
 
 class Line(TextSurvey):

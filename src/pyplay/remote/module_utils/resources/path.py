@@ -1,8 +1,5 @@
 """The resource kind `path`, which is a file, directory or symlink, and the survey for the module `file`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is the *real* path: absolute, and with the symlinks in its directories resolved (`real_paths`).
 """
 

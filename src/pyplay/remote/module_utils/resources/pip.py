@@ -1,8 +1,5 @@
 """The survey for the resource kind `python_package`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `ENVIRONMENT#NAME`: the prefix of the Python environment, and the package's normalized name.
 """
 

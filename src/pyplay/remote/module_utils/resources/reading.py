@@ -1,7 +1,4 @@
-"""Surveys for modules that only read paths. A plan uses them to see whether an earlier task affects the result.
-
-A *survey* finds the resources that a module call manages or reads, and describes each as a `Target` (see `survey`).
-"""
+"""Surveys for modules that only read paths. A plan uses them to see whether an earlier task affects the result."""
 
 import os
 

@@ -1,7 +1,5 @@
 """Surveys for package repositories and their signing keys.
 
-A *survey* finds the resources that a module call manages or reads, and describes each as a `Target` (see `survey`).
-
 They cover the resource kinds `apt_repository`, `apt_key`, `yum_repository` and `rpm_key`.
 """
 

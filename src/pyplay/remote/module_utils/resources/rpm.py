@@ -1,8 +1,5 @@
 """The survey for the resource kind `package` on hosts with dnf.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `NAME:ARCHITECTURE`, or `ROOT#NAME:ARCHITECTURE` if the task has an `installroot`.
 """
 

@@ -1,8 +1,5 @@
 """Surveys for the resource kinds `cron` and `at_job`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity of a cron entry is `TABLE#job:NAME` or `TABLE#env:NAME`, where TABLE is a file's path or a user's name.
 """
 
@@ -56,6 +53,11 @@ class Cron(part.PartSurvey):
         target = Target("cron", identity, lambda: observe(self.module, identity), wanted, writes=["/var/spool/cron/"])
         target.need("user", user, accounts.find_user(user) is not None)
         return [target]
+
+    @classmethod
+    def observer(cls, module):
+        """Read an entry from its crontab."""
+        return lambda identity: observe(module, identity)
 
     def revise(self, targets, result):
         """If the entry is in a `cron_file`, add the attributes that it will have."""

@@ -1,8 +1,5 @@
 """Surveys for the resource kind `service`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 Under systemd, the identity is the unit's canonical name, such as `ssh.service`. It is prefixed with `USER/` for the
 scope `user`, and with `global/` for the scope `global`.
 """
@@ -47,6 +44,7 @@ class Service(Survey):
     A task that only restarts or reloads manages no resource.
     """
 
+    kind = "service"
     has_side_effects = True
 
     def targets(self):
@@ -62,6 +60,11 @@ class Service(Survey):
             return [Target.read("service", target.identity, reads=target.reads)]
         target.opaque = args["state"] is not None
         return [target]
+
+    @classmethod
+    def observer(cls, module):
+        """Read a unit by its name."""
+        return lambda identity: observe(module, identity)
 
     def service(self, wanted):
         """Return the target for the service, using systemd or the init script as the module will."""

@@ -1,8 +1,4 @@
-"""Surveys for single system settings: the resource kinds `hostname`, `debconf`, `seboolean` and `selinux`.
-
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-"""
+"""Surveys for single system settings: the resource kinds `hostname`, `debconf`, `seboolean` and `selinux`."""
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values

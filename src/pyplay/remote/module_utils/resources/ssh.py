@@ -1,8 +1,5 @@
 """Surveys for the resource kinds `authorized_key` and `known_host`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 Their identities are `FILE#FINGERPRINT` and `FILE#HOST TYPE`, where TYPE is the key type.
 """
 
@@ -30,7 +27,7 @@ def _fingerprint(line):
     return "SHA256:" + base64.b64encode(hashlib.sha256(data).digest()).decode().rstrip("=")
 
 
-def select_key(fingerprint, lines):
+def _select_key(fingerprint, lines):
     """Return the attributes of the key with this fingerprint."""
     return part.content_of([line for line in lines if _fingerprint(line) == fingerprint])
 
@@ -42,7 +39,7 @@ class AuthorizedKeys(part.PartSurvey):
     """
 
     kind = "authorized_key"
-    select = staticmethod(select_key)
+    select = staticmethod(_select_key)
     exact = False
 
     def targets(self):
@@ -74,14 +71,20 @@ class AuthorizedKeys(part.PartSurvey):
         keys[0].reads.append(directory.identity)
         return with_parents(self.paths, directory) + self.with_file(keys, creates=True)
 
+    @classmethod
+    def observer(cls, _module):
+        """Read a key from its file."""
+        return lambda identity: part.observe_with(cls.select, identity)
+
 
 class KnownHost(part.PartSurvey):
     """The survey for the module `known_hosts`."""
 
     kind = "known_host"
+    select = None  # the module's own code finds a host's keys, so a removal has only the saved edits
     exact = False
 
-    def select(self, selector, lines):
+    def _select(self, selector, lines):
         """Return the attributes of a host's keys. If the selector names a key type, only keys of that type count."""
         name, _, kind = selector.partition(" ")
         rows = [
@@ -93,7 +96,7 @@ class KnownHost(part.PartSurvey):
 
     def targets(self):
         """Return the host's key, and the file if that is new."""
-        row = self.code["parse"](self.args["key"] or "")
+        self.select, row = self._select, self.code["parse"](self.args["key"] or "")
         selector = self.args["name"].lower() + (" " + row[2] if row else "")
         target = self.part(self.paths.real(self.args["path"]), selector)
         return self.with_file([target], creates=self.present, makes_parents=True)

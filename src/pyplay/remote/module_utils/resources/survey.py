@@ -10,6 +10,8 @@ survey in these steps:
    wanted value changes by itself, such as the latest version of a package.
 3. The module runs. It can leave data for the survey in `module.notes`.
 4. `revise` adds what is known only from the module's result.
+
+A survey that `kinds` lists also speaks for its kind where no module runs: in a drift check, and in a removal.
 """
 
 from pyplay.remote.module_utils import files
@@ -36,6 +38,9 @@ class Survey:
         present: Whether the resource should exist after the call.
     """
 
+    kind = None
+    """The kind of the resources that the call names. It is needed for parts, `observer` and `state_to_save`."""
+
     exact = True
     """Whether `targets` captures everything that decides what the module will do.
 
@@ -47,6 +52,18 @@ class Survey:
     def __init__(self, module, code, paths):
         self.module, self.args, self.code, self.paths = module, module.args, code, paths
         self.present = module.args.get("state") != "absent"
+
+    @classmethod
+    def observer(cls, _module):
+        """Return a function from an identity to the resource's attributes. Both may raise UnobservableError.
+
+        Without one, a drift check repeats the recorded call in check mode.
+        """
+        raise UnobservableError
+
+    def state_to_save(self, _target):
+        """Before the call, return what is needed to undo it but is not among the resource's attributes."""
+        return {}
 
     def targets(self):
         """Return the resources as they are before the module runs. Changes nothing."""

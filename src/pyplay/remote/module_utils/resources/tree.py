@@ -1,8 +1,5 @@
 """Surveys for resources that consist of many files: the kinds `archive`, `patch` and `tree`.
 
-A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
-*identity* is its unique name within its kind. `survey` explains the steps.
-
 The identity is `DESTINATION#SOURCE`.
 """
 

@@ -53,6 +53,15 @@ class UndoContext:
         """Return the `state` to pass to the next call on this host."""
         return {"gone": sorted(self.gone), "texts": {name: pack(data) for name, data in self.texts.items()}}
 
+    @staticmethod
+    def mount_points():
+        """Return all mount points, including bind mounts; [] on systems without /proc."""
+        try:
+            lines = files.read_bytes("/proc/self/mountinfo").splitlines()
+        except OSError:
+            return []
+        return [os.fsdecode(line.split()[4].decode("unicode_escape").encode("latin-1")) for line in lines]
+
 
 def _open_parent(path):
     """Open the parent directory of `path` without following any symlink, and return its file descriptor.
@@ -143,19 +152,10 @@ class OpenPath:
 
     def clear(self):
         """Remove everything that is in the directory. Raises LeftInPlace if a file system is mounted there."""
-        if any((point + "/").startswith(self.path + "/") for point in mount_points()):
+        if any((point + "/").startswith(self.path + "/") for point in UndoContext.mount_points()):
             raise LeftInPlace("a file system is mounted inside it")
         for name in self.members():
             if self.context.check:
                 self.context.gone.add(self.path + "/" + name)
             else:
                 trees.remove(self.handle.name + "/" + name)
-
-
-def mount_points():
-    """Return all mount points, including bind mounts; [] on systems without /proc."""
-    try:
-        lines = files.read_bytes("/proc/self/mountinfo").splitlines()
-    except OSError:
-        return []
-    return [os.fsdecode(line.split()[4].decode("unicode_escape").encode("latin-1")) for line in lines]

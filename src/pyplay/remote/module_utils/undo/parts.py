@@ -3,29 +3,14 @@
 An `item` describes one part to undo. `take_back` lists its keys.
 """
 
-import glob
 import os
 
 from pyplay.remote.module_utils import files, json_text
-from pyplay.remote.module_utils.resources import mount, part, repository, schedule, ssh, sysctl
+from pyplay.remote.module_utils.resources import part
+from pyplay.remote.module_utils.resources.kinds import KINDS
 from pyplay.remote.module_utils.undo import crontab, edits
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath, mount_points
+from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
-
-SELECTS = {
-    "authorized_key": ssh.select_key,
-    "cron": schedule.Cron.select,
-    "known_host": None,
-    "mount": mount.Mount.select,
-    "part": part.select_text,
-    "sysctl": sysctl.Parameter.select,
-    "yum_repository": repository.YumRepository.select,
-}
-"""For each kind of part, the function that finds the part in its file's lines.
-
-None means that the part can be found only through the edits that were saved when it was written.
-"""
-_SYSCTL_FILES = ("/etc/sysctl.conf", "/etc/sysctl.d/*.conf")
 
 
 def undo(context, item):
@@ -47,9 +32,7 @@ def undo(context, item):
         original = file.original()
         old = context.texts.get(name, original.data)
         new = encode(former_text(decode(old), item))
-        live_state_changed = (
-            _UNDO_LIVE_STATE[item["kind"]](context, item, selector) if item["kind"] in _UNDO_LIVE_STATE else False
-        )
+        live_state_changed = KINDS[item["kind"]].undo_live_state(context, item, selector)
         if new != old and context.check:
             context.show(old, new)
             context.texts[name] = new
@@ -89,7 +72,7 @@ def former_text(text, item):
 
 
 def _find(kind, identity, lines):
-    select = SELECTS.get(kind)
+    select = getattr(KINDS.get(kind), "select", None)
     return select and _fingerprint(select(part.split(identity)[1], lines))
 
 
@@ -105,7 +88,7 @@ def _revert_part(text, item):
 
     calls = [json_text.read(decode(unpack(packed))) for packed in item["kept"].get("edits", ())]
     reverted = edits.revert_all(text, calls)
-    if SELECTS[item["kind"]] is None or part.split(item["id"])[1].startswith("edit:"):
+    if KINDS[item["kind"]].select is None or part.split(item["id"])[1].startswith("edit:"):
         if reverted is None:
             raise LeftInPlace(CHANGED if calls else "cannot be undone: its previous lines were not saved")
         return reverted
@@ -144,42 +127,3 @@ def _bisect(high, is_enough):
         middle = (low + high) // 2
         low, high = (low, middle) if is_enough(middle) else (middle + 1, high)
     return high
-
-
-def _restore_kernel_value(context, item, name):
-    """Restore a kernel parameter's former value, if it still has the value that pyplay set. Returns True if it did."""
-    path, former = "/proc/sys/" + name.translate(str.maketrans("./", "/.")), item["kept"].get("live")
-    if former is None or not os.access(path, os.R_OK | os.W_OK):
-        return False
-    now = decode(files.read_bytes(path)).split()
-    if now == former.split() or now != (item["applied"] or {}).get("value", "").split():
-        return False
-    if _is_set_elsewhere(context, item, name, now):
-        return False
-    if not context.check:
-        with open(path, "wb") as stream:
-            stream.write(encode(former) + b"\n")
-    return True
-
-
-def _is_set_elsewhere(context, item, name, value_fields):
-    """Whether another file that is read at boot gives a kernel parameter this value. Source: sysctl.d(5)."""
-    paths = {os.path.realpath(path) for pattern in _SYSCTL_FILES for path in glob.glob(pattern)}
-    others = [path for path in paths - {part.split(item["id"])[0]} - context.gone if os.path.isfile(path)]
-    settings = (part.observe_with(sysctl.Parameter.select, part.identity_of(path, name)) for path in others)
-    return any(setting and setting["value"].split() == value_fields for setting in settings)
-
-
-def _unmount(context, item, point):
-    """Unmount `point` if pyplay mounted it, and return whether that was necessary."""
-    mounted_by_pyplay = (item["applied"] or {}).get("mounted") and not (item["former"] or {}).get("mounted")
-    if not mounted_by_pyplay or point not in mount_points():
-        return False
-    if context.check:
-        context.gone.add("mount " + point)
-    else:
-        context.module.run_command([context.module.find_program("umount", required=True), point], check=True)
-    return True
-
-
-_UNDO_LIVE_STATE = {"sysctl": _restore_kernel_value, "mount": _unmount}

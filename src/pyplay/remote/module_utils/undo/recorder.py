@@ -38,14 +38,15 @@ class UndoRecorder:
 
     def __init__(self, survey, targets):
         self.survey, self.module = survey, survey.module
-        self.parts = {target.identity: target for target in targets if target.kind == getattr(survey, "kind", None)}
+        own = [target for target in targets if target.kind == survey.kind]
+        self.parts = {target.identity: target for target in own} if hasattr(survey, "select") else {}
         self.old_text = self._read_parts_file() if self.parts else None
         self.contents = {
             target.identity: _read(target.identity)
             for target in targets
             if target.kind == "path" and _may_lose_content(target)
         }
-        self.extra_state = {(target.kind, target.identity): _read_extra_state(target) for target in targets}
+        self.extra_state = {(target.kind, target.identity): survey.state_to_save(target) for target in own}
 
     def _read_parts_file(self):
         """Return the content of the file or crontab that contains the parts.
@@ -113,13 +114,3 @@ def _clone_data(path: str) -> "dict[str, str]":
     except OSError:
         return {}
     return {"hooks": " ".join(digests)} if digests else {}
-
-
-def _read_extra_state(target):
-    """Return state that is needed for undoing but is not among the resource's attributes."""
-    if target.kind == "sysctl":
-        live = _read("/proc/sys/" + target.identity.partition("#")[2].translate(str.maketrans("./", "/.")))
-        return {} if live is None else {"live": " ".join(decode(live).split())}
-    if target.kind == "checkout" and target.before is None and os.path.isdir(target.identity):
-        return {"directory": "used" if os.listdir(target.identity) else "empty"}
-    return {}

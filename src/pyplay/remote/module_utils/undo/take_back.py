@@ -22,6 +22,7 @@ import itertools
 import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
+from pyplay.remote.module_utils.resources.kinds import KINDS
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
@@ -36,7 +37,8 @@ OPTIONS = {
     "finish": True,
 }
 
-_KINDS = dict(dict.fromkeys(parts.SELECTS, parts), path=paths, checkout=checkouts, group=groups)
+_UNDOERS = {name: parts for name, survey in KINDS.items() if hasattr(survey, "select")}
+_UNDOERS.update(path=paths, checkout=checkouts, group=groups)
 _MAX_SHOWN = 8000000  # characters of diffs in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
 
@@ -60,7 +62,7 @@ def _undo_batch(context, batch):
             return [
                 DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote are not restored"
             ]
-        return [_KINDS[batch[0]["kind"]].undo(context, batch[0])]
+        return [_UNDOERS[batch[0]["kind"]].undo(context, batch[0])]
     except (LeftInPlace, ModuleFailed, OSError) as error:
         return [error] * len(batch)
 

@@ -1,0 +1,167 @@
+"""What the controller knows about each kind of resource. A kind without a class here gets the defaults of `Kind`.
+
+The host's side of a kind is its class in `remote.module_utils.resources`.
+"""
+
+# ruff: noqa: ARG002  # most kinds need only some of the arguments of `managed`
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, ClassVar
+
+from pyplay.source.booleans import read_boolean
+from pyplay.source.shapes import is_list
+
+if TYPE_CHECKING:
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.source.shapes import ModuleOptions
+
+MEMBERSHIP = "groups:"
+"""`groups:adm` is watched instead of `groups` if a task only appends the group adm."""
+KINDS: dict[str, Kind] = {}
+"""The kinds that have a class, by name."""
+
+
+class Kind:
+    """A kind of resource. A subclass names the kinds that it describes: `class Queue(Kind, names="queue")`.
+
+    Attributes:
+        rank: Its place in the order of removals, lowest first. A service needs its files and packages, and files
+            belong to users.
+        on_request: The attributes that a task manages only if it sets the option of the same name.
+        secret: The attributes that the ledger always encrypts.
+        facts: The facts that a change to it may alter.
+        number_option: The option without which it may get another number when it is created again.
+        is_part: Whether it is a part of a file's text. Its identity then starts with the file's path and `#`.
+        is_container: Whether its identity is a path, below which other resources may be.
+        is_tree: Whether it brings a tree of files.
+        is_software: Whether it comes into being when files are written.
+        needs_its_reads: Whether it relies on all of its `reads`. Those of other kinds include optional files.
+        affects_one_path: Whether its removal affects only the path with which its identity starts.
+    """
+
+    rank = 0
+    on_request: ClassVar[tuple[str, ...]] = ()
+    secret: ClassVar[tuple[str, ...]] = ()
+    facts: ClassVar[tuple[str, ...]] = ()
+    number_option = ""
+    is_part = is_container = is_tree = is_software = needs_its_reads = affects_one_path = False
+
+    def __init_subclass__(cls, *, names: str) -> None:
+        KINDS.update(dict.fromkeys(names.split(), cls()))
+
+    def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
+        """Return those of the attributes `names` of `resource` that a call of `module` with `args` manages."""
+        return names.difference(name for name in self.on_request if args.get(name) is None)
+
+
+_OTHER = Kind()
+
+
+def kind_of(name: str) -> Kind:
+    """Return the kind that is called `name`."""
+    return KINDS.get(name, _OTHER)
+
+
+class _Path(Kind, names="path"):
+    on_request = ("mode", "owner", "group")
+    is_container = needs_its_reads = affects_one_path = True
+
+    def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
+        keeps_content = module == "file" or (module == "copy" and str(args.get("force")).lower() in ("false", "no"))
+        return super().managed(names - {"content"} if keeps_content else names, resource, module, args)
+
+
+class _Checkout(Kind, names="checkout"):
+    is_container = is_tree = needs_its_reads = affects_one_path = True
+
+
+class _Archive(Kind, names="archive"):
+    is_tree = needs_its_reads = affects_one_path = True
+
+
+class _Tree(Kind, names="tree"):
+    is_tree = needs_its_reads = True
+
+
+class _Patch(Kind, names="patch"):
+    needs_its_reads = True
+
+
+class _Text(Kind, names="part"):
+    is_part = needs_its_reads = affects_one_path = True
+
+    def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
+        # The content of an edit is the digest of the whole file. Only the module can tell whether the edit is in place.
+        return names - {"content"} if resource.id.identity.partition("#")[2].startswith("edit:") else names
+
+
+class _Lines(Kind, names="authorized_key known_host yum_repository"):
+    is_part = affects_one_path = True
+
+
+class _Cron(Kind, names="cron"):
+    rank, is_part = -1, True
+
+
+class _Sysctl(Kind, names="sysctl"):
+    is_part = True
+
+
+class _Mount(Kind, names="mount"):
+    rank, is_part = 1, True
+    facts = ("mounts",)
+
+    def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
+        if args.get("state") in ("ephemeral", "unmounted"):
+            return names - {"in_fstab", "content", "src", "fstype"}
+        return names - {"mounted"} if args.get("state") in ("present", "absent_from_fstab") else names
+
+
+class _Service(Kind, names="service"):
+    rank = -2
+    on_request = ("state", "enabled", "masked")
+
+
+class _Package(Kind, names="package"):
+    rank, is_software = 2, True
+
+
+class _Program(Kind, names="program unit"):
+    is_software = True
+
+
+class _User(Kind, names="user"):
+    rank, number_option = 3, "uid"
+    secret = ("password",)
+    facts = ("user_shell", "user_gecos")
+    on_request = (
+        "uid", "group", "groups", "home", "shell", "comment", "password", "password_lock", "expires",
+        "password_expire_min", "password_expire_max", "password_expire_warn", "password_expire_account_disable",
+    )  # fmt: skip
+
+    def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
+        names = super().managed(names, resource, module, args)
+        appended = _appended_groups(resource, args)
+        return names - {"groups"} | {MEMBERSHIP + group for group in appended} if appended else names
+
+
+class _Group(Kind, names="group"):
+    rank, number_option = 4, "gid"
+    on_request = ("gid",)
+
+
+class _Hostname(Kind, names="hostname"):
+    facts = ("hostname", "nodename", "fqdn", "domain")
+
+
+class _Selinux(Kind, names="selinux"):
+    facts = ("selinux",)
+
+
+def _appended_groups(user: Resource, args: ModuleOptions) -> set[str]:
+    """Return the groups that a call with `append` asks for, or none if they are secret or not given by name."""
+    groups = args.get("groups") or ()
+    if not read_boolean(args.get("append")) or "groups" in user.secret:
+        return set()
+    names = {name.strip() for item in (groups if is_list(groups) else [groups]) for name in str(item).split(",")} - {""}
+    return set() if any(name.isdigit() for name in names) else names
