@@ -1,4 +1,4 @@
-"""The table of changes, and the spreading of `create_before_destroy`."""
+"""The spreading of `create_before_destroy`."""
 
 from __future__ import annotations
 
@@ -7,24 +7,8 @@ from typing import Any
 import pytest
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.planning.model.replacements import change_for
 from pyplay.planning.model.steps import Call, Step
 from pyplay.planning.remove.replacements.spreading import ReplacementError, spread
-
-
-@pytest.mark.parametrize(
-    ("facts", "change"),
-    [
-        ("replaces create_first differs", Change.CREATE),
-        ("exists replaces create_first", Change.CREATE_THEN_REMOVE),
-        ("exists replaces", Change.REPLACE),
-        ("exists replaces differs", Change.REPLACE),
-        ("exists create_first", Change.NONE),
-        ("exists create_first differs", Change.UPDATE),
-    ],
-)
-def test_the_first_row_that_fits_decides(facts: str, change: Change) -> None:
-    assert change_for(**{name: name in facts for name in ("exists", "replaces", "create_first", "differs")}) is change
 
 
 def step(path: str, change: Change = Change.NONE, **rules: Any) -> Step:

@@ -12,14 +12,14 @@ is the database in which an apply records the resources that it manages.
 from __future__ import annotations
 
 from itertools import islice, takewhile
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.planning.apply.rederiving import difference_line
-from pyplay.planning.apply.rereads import Reread, reread_of
+from pyplay.planning.apply.deviations import difference_line
+from pyplay.planning.apply.rereads import ReadTrail, Reread, explanation, reread_of, source_of
 from pyplay.planning.model.losses import inventory_of, is_forced, may_write_anywhere
 from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
@@ -47,6 +47,7 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.approvals import Approvals
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.task_run import TaskRun
 
 _CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for the disk
 
@@ -72,30 +73,40 @@ def _contradiction(lines: Sequence[str]) -> HaltError:
     return HaltError(halting_result(lines))
 
 
-class TaskChecks(Protocol):
-    """What the items of one task in an apply share (`applied_task.AppliedTask`)."""
+@dataclass(frozen=True, slots=True)
+class TaskChecks:
+    """What the items of the task of `run` share in an apply.
 
+    Attributes:
+        trail: Finds the changed reads on which the task depends. None as long as no read has changed.
+        rereads: By loop position, the results that differ from the plan. The items add them.
+    """
+
+    run: TaskRun
     approvals: Approvals
     options: ApplyOptions
     exemption: PlanExemption
+    trail: ReadTrail | None
     rereads: dict[int, Reread]
 
-    @property
     def hides_values(self) -> bool:
-        """Whether messages about the task must not show values."""
-        ...
+        """Whether messages about the task must not show values, which may come from a task with `no_log`."""
+        reads = self.trail.reads() if self.trail else ()
+        return self.run.task.diff not in (None, True) or any(read.is_hidden for read in reads)
 
     def causes(self, *, volatile: bool = False) -> list[str]:
         """Return lines that name the changed reads on which the task depends."""
-        ...
+        reads = self.trail.reads(volatile=volatile) if self.trail else ()
+        source = source_of(self.run.task)
+        return explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())
 
 
 class AppliedItem:
     """The item of `recorder` in an apply. It has `rules` if its task has lifecycle rules or replaces a resource."""
 
-    def __init__(self, recorder: ItemRecorder, owner: TaskChecks, rules: ItemRules | None) -> None:
-        self._recorder, self._item, self._owner, self._rules = recorder, recorder.item, owner, rules
-        self._approvals, self._apply_options, self._exemption = owner.approvals, owner.options, owner.exemption
+    def __init__(self, recorder: ItemRecorder, checks: TaskChecks, rules: ItemRules | None) -> None:
+        self._recorder, self._item, self._checks, self._rules = recorder, recorder.item, checks, rules
+        self._approvals, self._apply_options, self._exemption = checks.approvals, checks.options, checks.exemption
         self._reference: Step | None = None  # the step with whose result the item's result is compared
         # the planned calls that have not been made yet; each is used at most once
         self._planned_calls: dict[tuple[str, str], Call] = {}
@@ -141,7 +152,7 @@ class AppliedItem:
         reread = reread_of(self._item.task, self._item.host, self._reference, result, private=private, mask=mask)
         if reread is None:
             return result
-        self._owner.rereads[self._recorder.position] = reread
+        self._checks.rereads[self._recorder.position] = reread
         if facts := list(reread.of_facts()):
             stored = {each.name: each.stored for each in facts if each.stored is not ABSENT}
             layers = {"facts": stored, VERSIONS: {each.key: each for each in facts}}
@@ -240,7 +251,7 @@ class AppliedItem:
             return None
         if not steps:
             raise _contradiction(
-                ["the plan does not include this task for this host", *self._owner.causes(volatile=True)]
+                ["the plan does not include this task for this host", *self._checks.causes(volatile=True)]
             )
         if not matching:
             raise _contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
@@ -255,10 +266,10 @@ class AppliedItem:
     def _describe_arguments(self, planned: Mapping[str, Any], actual: Mapping[str, Any]) -> list[str]:
         mask = self._item.base.environment.secrets.mask
         lines = [
-            difference_line(name, planned.get(name), actual.get(name), None if self._owner.hides_values else mask)
+            difference_line(name, planned.get(name), actual.get(name), None if self._checks.hides_values() else mask)
             for name in differences(planned, actual)
         ]
-        return lines + self._owner.causes()
+        return lines + self._checks.causes()
 
     async def _announce_planned(self, call: RemoteCall, planned: Call) -> None:
         """Write the intents of a call that is planned to change something, once it is certain to be sent."""
@@ -380,14 +391,16 @@ class AppliedItem:
         shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
         if (
             shows_diffs
-            and not self._owner.hides_values
+            and not self._checks.hides_values()
             and step
             and step.settled
             and len(step.calls) == 1
             and (step.diffs or not planned.changed)
         ):
             lines += edited_lines(step.diffs, finding.result.get("diff"), self._item.base.environment.secrets.mask)
-        return lines + (self._owner.causes() if not self._settled or has_same_state(planned, finding.resources) else [])
+        return lines + (
+            self._checks.causes() if not self._settled or has_same_state(planned, finding.resources) else []
+        )
 
 
 def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:

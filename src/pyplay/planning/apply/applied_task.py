@@ -1,18 +1,24 @@
-"""One task of an apply on one host: stop it if a changed read leads it away from the plan, and publish its own reads.
+"""One task of an apply on one host, in three stages.
 
-`applied_item` checks each of its items against the planned step.
+1. If a read has changed since the plan, `deviations` checks that the task still does what the plan showed.
+2. `applied_item` runs each item, and checks it against its planned step.
+3. If the task's own result differs from the plan's, the variables that it sets get versions, so that the first stage
+   can check the tasks that use them.
+
+A task that the plan could not predict is *exempt* from the checks (see `unplanned`).
 """
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.outcome import without_internal_keys
-from pyplay.planning.apply.applied_item import AppliedItem, ApplyOptions
-from pyplay.planning.apply.rederiving import Rederivation
-from pyplay.planning.apply.rereads import ReadTrail, explanation, registered_versions, source_of
+from pyplay.planning.apply.applied_item import AppliedItem, ApplyOptions, TaskChecks
+from pyplay.planning.apply.deviations import DeviationCheck
+from pyplay.planning.apply.rereads import ReadTrail, registered_versions
 from pyplay.planning.lifecycle.item import ItemRules
-from pyplay.planning.model.steps import HostStatus, Step, Verdict
+from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.attachments import Attachments, notes_of, steps_of
 from pyplay.planning.record.recording import TaskRecorder
 from pyplay.planning.render.contradictions import halting_result
@@ -25,28 +31,21 @@ from pyplay.tasks.task_run import TaskHooks, TaskRun
 from pyplay.variables.versions import VERSIONS, Versions
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+    from collections.abc import Awaitable, Callable, Iterator, Sequence
 
     from pyplay.contract.messages import TaskResult
-    from pyplay.planning.apply.rereads import Reread
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.model.approvals import Approvals
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import Result
+    from pyplay.source.shapes import Result, Variables
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
     from pyplay.variables.store import Store
 
 
 class AppliedTask(TaskHooks):
-    """A task in an apply. If `exemption` is granted, an open-ended step is added to its result to inform the engine.
-
-    `action_run` runs the actions of lifecycle rules. It is None unless the task has rules or replaces a resource.
-
-    Attributes:
-        rereads: By loop position, the results that differ from the plan. The items add them.
-    """
+    """A task in an apply. `action_run` runs the actions of lifecycle rules, if the task has some or replaces."""
 
     def __init__(
         self,
@@ -59,101 +58,92 @@ class AppliedTask(TaskHooks):
         action_run: TaskRunFactory | None,
     ) -> None:
         self._run, self._recorder, self._action_run = run, TaskRecorder(run, ledger_view), action_run
-        self.approvals, self.options, self.exemption = approvals, options, exemption
-        run.base = exemption.watching(run.base)
-        self.rereads: dict[int, Reread] = {}
-        self._trail: ReadTrail | None = None
-        self._check: Rederivation | None = None
         store: Store | None = getattr(run.context.variables, "store", None)  # a trigger's action has none
-        if store is not None and VERSIONS in store.used:
-            self._trail = ReadTrail(store)
-            run.base = self._trail.watching(run.base)
-            self._check = Rederivation(
-                run.task, run.host, run.base, trail=self._trail, approvals=approvals, names=run.context.names
-            )
-
-    @property
-    def hides_values(self) -> bool:
-        """Whether messages about the task must not show values, which may come from a task with `no_log`."""
-        reads = self._trail.reads() if self._trail else ()
-        return self._run.task.diff not in (None, True) or any(read.is_hidden for read in reads)
-
-    def causes(self, *, volatile: bool = False) -> list[str]:
-        """Return lines that name the changed reads on which the task depends."""
-        reads = self._trail.reads(volatile=volatile) if self._trail else ()
-        return explanation(
-            reads, self._run.host, source_of(self._run.task), volatile=volatile, hidden=self.hides_values
-        )
+        trail = ReadTrail(store) if store is not None and VERSIONS in store.used else None
+        # Both the exemption and the trail depend on which variables the task's templates read.
+        run.base = exemption.watching(run.base)
+        run.base = trail.watching(run.base) if trail else run.base
+        self._checks = TaskChecks(run, approvals, options, exemption, trail, {})
+        self._deviations = trail and DeviationCheck(run, trail, approvals)
 
     async def run(self) -> TaskResult:
         """Run the task, and add the versions of its variables to its result."""
         with self._recorder.replay_key():
             return self.skipped() or self._with_versions(self._mark_if_exempt(await self._recorder.run_items(self)))
 
+    # -- 1. before it runs ---------------------------------------------------------------------------------------
+
+    def skipped(self) -> TaskResult | None:
+        """Return the result of a task that `when` skips, if the plan has skipped it, too.
+
+        Otherwise return None, so that the task takes the long way and `evaluate_loop` reports the deviation.
+        """
+        result = self._recorder.skipped()
+        with suppress(BlockingLookup):
+            if result is not None and not (self._deviations and without_blocking(self._deviation_lines, [{}])):
+                return self._mark_if_exempt(result)
+        return None
+
+    async def evaluate_loop(self, proceed: Callable[[], Awaitable[Loop | None]]) -> Loop | None:
+        """Return the task's loop. If the task deviates from the plan, make a contradiction its only outcome instead."""
+        loop, run = await proceed(), self._run
+        if self._deviations is None:
+            return loop
+        items: list[Variables] = list(loop.variables()) if loop else [] if has_loop(run.task) else [{}]
+        if not (lines := await run.context.evaluator.run(self._deviation_lines, items)):
+            return loop
+        private, action = run.is_private_without_items(), run.task.resolved_action
+        run.outcomes[:] = [ItemOutcome(halting_result(lines), private=private, action=action, halts=True)]
+        return None
+
+    def _deviation_lines(self, items: Sequence[Variables]) -> list[str]:
+        """Return how the task deviates and why, or [] if it does not or may."""
+        checks, host = self._checks, self._run.host
+        found = self._deviations and self._deviations.find(items, checks.hides_values)
+        if not found or checks.exemption.granted or not checks.approvals.binds(host, self._run.play.address):
+            return []
+        return found.lines + checks.causes(volatile=found.by_condition)
+
+    # -- 2. its items --------------------------------------------------------------------------------------------
+
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
         """Apply `item`. Its conditions see the loop item as the fresh values determine it."""
         recorder = self._recorder.recorder_of(item)
-        item.overrides = self._check.fresh_variables(recorder.position) if self._check else None
+        item.overrides = self._deviations.fresh_variables(recorder.position) if self._deviations else None
         rules = self._action_run and ItemRules(recorder, self._action_run, replaces=True)
-        return AppliedItem(recorder, self, rules).run()
+        return AppliedItem(recorder, self._checks, rules).run()
 
-    # -- before it runs ------------------------------------------------------------------------------------------
+    # -- 3. its result -------------------------------------------------------------------------------------------
 
-    def skipped(self) -> TaskResult | None:
-        """Return the result of a task that `when` skips, if the plan has skipped it, too."""
-        result = self._recorder.skipped()
-        try:
-            if result is None or (self._check and without_blocking(self._deviation, [{}])):
-                return None
-        except BlockingLookup:
-            return None
-        return self._mark_if_exempt(result)
-
-    async def evaluate_loop(self, proceed: Callable[[], Awaitable[Loop | None]]) -> Loop | None:
-        """Return the task's loop. If the task differs from the plan, make a contradiction its only outcome instead."""
-        loop, run = await proceed(), self._run
-        if self._check is None:
-            return loop
-        items: list[dict[str, Any]] = list(loop.variables()) if loop else [] if has_loop(run.task) else [{}]
-        if not (lines := await run.context.evaluator.run(self._deviation, items)):
-            return loop
-        run.outcomes.clear()
-        private, action = run.is_private_without_items(), run.task.resolved_action
-        run.outcomes.append(ItemOutcome(halting_result(lines), private=private, action=action, halts=True))
-        return None
-
-    def _deviation(self, items: Sequence[Mapping[str, Any]]) -> list[str]:
-        found = self._check and self._check.deviation(items, lambda: self.hides_values)
-        if (
-            not found
-            or self.exemption.granted
-            or self.approvals.host(self._run.host).status is not HostStatus.PLANNED
-            or self.approvals.allows_unplanned(self._run.host, self._run.play.address)
-        ):
-            return []
-        return found.lines + self.causes(volatile=found.by_condition)
-
-    # -- its result ----------------------------------------------------------------------------------------------
+    def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
+        """If the task was not checked, tell `UnplannedTasks` by adding an open-ended step to `result`."""
+        if not self._checks.exemption.granted:
+            return result
+        mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)
+        return replace(result, attachments=Attachments((*steps_of(result), mark), notes_of(result)))
 
     def _with_versions(self, finished: TaskResult) -> TaskResult:
-        if versions := {each.key: each for each in self._versions(finished)}:
-            by_host = finished.store.get(VERSIONS, {})
-            own = {**by_host.get(self._run.host, {}), **versions}
-            return replace(finished, store={**finished.store, VERSIONS: {**by_host, self._run.host: own}})
-        return finished
+        """Add the versions of what the task sets or registers to `finished`. Its items have added those of facts."""
+        host = self._run.host
+        of_set_fact = self._deviations and self._deviations.versions(finished.store.get("set_facts", {}).get(host, {}))
+        versions = {each.key: each for each in (*(of_set_fact or ()), *self._registered_versions(finished))}
+        if not versions:
+            return finished
+        by_host = finished.store.get(VERSIONS, {})
+        by_host = {**by_host, host: {**by_host.get(host, {}), **versions}}
+        return replace(finished, store={**finished.store, VERSIONS: by_host})
 
-    def _versions(self, finished: TaskResult) -> Iterator[Versions]:
-        """Yield the versions of the variables that the task registers or sets. Its items handle the facts."""
-        if self._check is not None:
-            yield from self._check.versions(finished.store.get("set_facts", {}).get(self._run.host, {}))
-        if not self.rereads or finished.halts or (finished.looped and "results" not in finished.result):
+    def _registered_versions(self, finished: TaskResult) -> Iterator[Versions]:
+        """If the result differs from the plan's, yield the versions of the variables that `register` makes of it."""
+        rereads, looped = self._checks.rereads, finished.looped
+        if not rereads or finished.halts or (looped and "results" not in finished.result):
             return
         stored = without_internal_keys(finished.result)
-        whole = registered_versions(finished.register or f"{TASK}.result", stored, self.rereads, looped=finished.looped)
+        whole = registered_versions(finished.register or f"{TASK}.result", stored, rereads, looped=looped)
         if finished.register:
             yield whole
-        elif finished.register_vars and self._run.templates:
-            fresh, planned = (self._projected(each, looped=finished.looped) for each in (whole.fresh, whole.planned))
+        elif finished.register_vars and self._run.templates:  # `register` is a mapping from names to expressions
+            fresh, planned = (self._projected(each, looped=looped) for each in (whole.fresh, whole.planned))
             for name, value in finished.register_vars.items():
                 if (fresh[name], planned[name]) != (value, value):
                     yield Versions("set_facts", name, value, fresh[name], planned[name], whole.reads)
@@ -163,9 +153,3 @@ class AppliedTask(TaskHooks):
         value = {"result": result["results"][-1] if looped else result, "polymorphic_result": result}
         variables = {**self._run.loop_state.overlay, TASK: value | ({"loop_result": result} if looped else {})}
         return project(self._run.base.with_vars(variables), self._run.templates)[0]
-
-    def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
-        if not self.exemption.granted:
-            return result
-        mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)
-        return replace(result, attachments=Attachments((*steps_of(result), mark), notes_of(result)))

@@ -111,8 +111,7 @@ class Applier(Observer):
         approvals = self._approvals
         if (
             VERSIONS not in self._store.used
-            or approvals.host(host).status is not HostStatus.PLANNED
-            or approvals.allows_unplanned(host, play.address)
+            or not approvals.binds(host, play.address)
             or approvals.own_steps(host, task.address, WHOLE_TASK)  # a meta task has a step only if it is undecided
             or self.unplanned.may_deviate(task, host)
         ):

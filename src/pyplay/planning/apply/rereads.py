@@ -1,7 +1,7 @@
 """Compare what a task reads during an apply with what it read in the plan, and put the differences into words.
 
 A value is *volatile* if it differs at every read, like the clock. It is *pinned*: arguments see its planned value.
-A read that differs gives the variables that it sets three versions, which `rederiving` explains.
+A read that differs gives the variables that it sets three versions, which `deviations` explains.
 """
 
 from __future__ import annotations

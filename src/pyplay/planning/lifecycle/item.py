@@ -27,7 +27,7 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
 from pyplay.planning.lifecycle.on_destroy import render_destroy_actions
-from pyplay.planning.model.replacements import CREATE_FIRST, change_for
+from pyplay.planning.model.replacements import CREATE_FIRST
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.examine import JOB_STATUS, Finding, Terms, examine
@@ -132,10 +132,9 @@ class ItemRules:
     async def _before_attempts(self, proceed: RunAttempts, attempts: int) -> Result:
         await self._check("precondition", {})
         await self._item.context.evaluator.run(self._read_rules)
-        if self._recorder.rules.get(CREATE_FIRST) and not traits_of(self._item.task.resolved_action).name:
-            self._item.task = replace(
-                self._item.task, environment=(*self._item.task.environment, _CREATE_FIRST_ENVIRONMENT)
-            )
+        task = self._item.task
+        if self._recorder.rules.get(CREATE_FIRST) and not traits_of(task.resolved_action).name:
+            self._item.task = replace(task, environment=(*task.environment, _CREATE_FIRST_ENVIRONMENT))
         return await proceed(attempts)
 
     async def _after_success(self, result: Result) -> None:
@@ -144,11 +143,7 @@ class ItemRules:
             self._events = self._predictor.unknown_events(None)
             await self._trigger("before", {})
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._item.visible(result))
-        if (
-            self._rules.action_trigger
-            and self._recorder.ledger_view
-            and any(call.resources for call in self._recorder.calls)
-        ):
+        if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
             self._recorder.tainted = self._has_created()
@@ -157,12 +152,8 @@ class ItemRules:
         await self._trigger("after", self_vars)
 
     def _has_created(self) -> bool:
-        created = any(
-            each.change in _CREATING_CHANGES and not each.implied
-            for call in self._recorder.calls
-            for each in call.resources
-        )
-        return created or self.is_renewed
+        named = (each for each in self._recorder.resources if not each.implied)
+        return self.is_renewed or any(each.change in _CREATING_CHANGES for each in named)
 
     async def _record_actions(self, self_vars: Variables) -> None:
         request = replace(
@@ -213,23 +204,18 @@ class ItemRules:
         ignored: Sequence[str] = self._recorder.rules.get("ignore_changes", ())
         if call.name == DATA:
             call = _with_finding(call, partial(self._data, call.args))
-        if (
-            not (ignored or self._rules.action_trigger)
-            or call.name == JOB_STATUS
-            or {"check_mode", "sink"} & call.options.keys()
-        ):
+        is_auxiliary = call.name == JOB_STATUS or {"check_mode", "sink"} & call.options.keys()
+        if is_auxiliary or not (ignored or self._rules.action_trigger):
             return await proceed(call)
         finding = await self._in_check_mode(call)
         entries = self._entries(managed := _managed(finding))
         if ignored and not finding.result.get("failed") and self._already_exists(managed, entries):
             applied = self._last_applied_arguments(entries, finding)
             if ignoring.covers(ignored, managed):
-                finding = unchanged = _as_unchanged(
-                    finding, {NO_JOB_KEY: True} if self._item.task.async_seconds else {}
-                )
-                call = _with_finding(call, lambda: unchanged)._replace(
-                    args=ignoring.as_applied(ignored, call.args, applied)
-                )
+                no_job = {NO_JOB_KEY: True} if self._item.task.async_seconds else {}
+                finding = unchanged = _as_unchanged(finding, no_job)
+                call = call._replace(args=ignoring.as_applied(ignored, call.args, applied))
+                call = _with_finding(call, lambda: unchanged)
             else:
                 name, args = ignoring.call_without(ignored, call.name, call.args, managed[0], applied)
                 call = call._replace(name=name, args=args)
@@ -251,26 +237,21 @@ class ItemRules:
 
         A plain run records nothing, so that the next apply still sees the change.
         """
-        if self._recorder.ledger_view is None or not self._replaces:
+        if (ledger_view := self._recorder.ledger_view) is None or not self._replaces:
             return Finding({"changed": False})
-        address, key, machine, stack = (
-            self._item.task.address,
-            self._recorder.claimant.key(),
-            self._recorder.machine(),
-            self._recorder.ledger_view.stack,
-        )
+        address, key = self._item.task.address, self._recorder.claimant.key()
+        machine, stack = self._recorder.machine(), ledger_view.stack
         if self._item.item_vars and not key.strip("[]"):
             raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and remove no_log")
         name = address + key if address.startswith(f"{stack} > ") else f"{stack}: {address}{key}"
-        recorded = self._recorder.ledger_view.lifecycle.claimed(machine, self._item.host, address, key)
+        recorded = ledger_view.lifecycle.claimed(machine, self._item.host, address, key)
         name = name if machine == self._item.host else f"{name} for {self._item.host}"
         return data_finding(args["input"], name, recorded)
 
     def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
         keys = [Key(each.endpoint or self._recorder.machine(), *each.id) for each in resources]
-        return (
-            list(self._recorder.ledger_view.ledger.find(keys).values()) if self._recorder.ledger_view and keys else []
-        )
+        ledger_view = self._recorder.ledger_view
+        return list(ledger_view.ledger.find(keys).values()) if ledger_view and keys else []
 
     def _already_exists(self, resources: Sequence[Resource], entries: Sequence[LedgerEntry]) -> bool:
         """Whether `resources` exist both before and after the call, so that `ignore_changes` applies.
@@ -318,57 +299,44 @@ class ItemRules:
 
     async def _trigger(self, moment: str, self_vars: Variables) -> None:
         """Run the actions that the item's events trigger. `moment` is "before" or "after"."""
+        item = self._item
         happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
         for trigger in self._rules.action_trigger if happening else ():
             fires = triggers.fires(self._item.templar(), trigger, happening)
             for action in () if fires is False else trigger.actions:
-                variables = {
-                    **self._item.loop_state.overlay,
-                    **self._item.item_vars,
-                    **self_vars,
-                    triggers.FIRES: fires,
-                }
+                variables = {**item.loop_state.overlay, **item.item_vars, **self_vars, triggers.FIRES: fires}
                 action_result = await triggers.run_action(self._task_run, self._recorder, trigger, action, variables)
                 self._take_action(action_result, moment, action.label)
                 if (action_result.failed or action_result.unreachable) and not action_result.ignored:
                     self._action_failed(trigger, action_result, action.label)
 
-    def _take_action(self, action_result: TaskResult, moment: str, name: str) -> None:
+    def _take_action(self, result: TaskResult, moment: str, name: str) -> None:
         """Merge the steps, variables and notifications of a finished action into the item, and report the action."""
+        item, state = self._item, self._item.loop_state
         if moment == "before":
-            self._recorder.steps_before += steps_of(action_result)
+            self._recorder.steps_before += steps_of(result)
         else:
-            self._recorder.steps_after += steps_of(action_result)
-        values = (
-            {action_result.register: outcome.without_internal_keys(action_result.result)}
-            if action_result.register
-            else action_result.register_vars or {}
-        )
-        self._item.loop_state.store.merge(action_result.store)
-        self._item.loop_state.store.merge({"set_facts": {self._item.host: values}})
-        self._item.loop_state.overlay.update(
-            action_result.store.get("set_facts", {}).get(self._item.host, {}), **values
-        )
-        self._notified += action_result.notify
-        if not self._item.context.options.planning and not action_result.skipped:
-            shown = ItemResult(
-                host=self._item.host, task_id=self._item.task.id, result=action_result.result, label=f"{moment}: {name}"
-            )
-            self._item.context.emit(
-                replace(shown, private=action_result.private or self._item.outcome.private, action=action_result.action)
-            )
+            self._recorder.steps_after += steps_of(result)
+        values = result.register_vars or {}
+        if result.register:
+            values = {result.register: outcome.without_internal_keys(result.result)}
+        state.store.merge(result.store)
+        state.store.merge({"set_facts": {item.host: values}})
+        state.overlay.update(result.store.get("set_facts", {}).get(item.host, {}), **values)
+        self._notified += result.notify
+        if not item.context.options.planning and not result.skipped:
+            shown = ItemResult(host=item.host, task_id=item.task.id, result=result.result, label=f"{moment}: {name}")
+            item.context.emit(replace(shown, private=result.private or item.outcome.private, action=result.action))
 
-    def _action_failed(self, trigger: Trigger, action_result: TaskResult, name: str) -> None:
-        if action_result.halts or action_result.unreachable:
-            self._item.outcome.halts = action_result.halts
-            self._item.outcome.private |= action_result.private
-            raise _StopError(
-                action_result.result["results"][-1] if action_result.looped else dict(action_result.result)
-            )
+    def _action_failed(self, trigger: Trigger, result: TaskResult, name: str) -> None:
+        if result.halts or result.unreachable:
+            self._item.outcome.halts = result.halts
+            self._item.outcome.private |= result.private
+            raise _StopError(result.result["results"][-1] if result.looped else dict(result.result))
         consequence = triggers.on_failure(self._item.templar(), trigger)
         if consequence != "continue":
             self._recorder.tainted = consequence == "taint"
-            detail = "" if action_result.private else f": {action_result.result.get('msg')}"
+            detail = "" if result.private else f": {result.result.get('msg')}"
             raise _StopError(outcome.failure(f"The action '{name}' failed{detail}"))
 
 
@@ -399,7 +367,7 @@ def data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Find
         raise ActionRefused("the last applied value is encrypted with another key")
     before = entry.attributes if entry else None
     after = {"content": hashlib.sha256(dumps(to_stored(value)).encode()).hexdigest()}
-    change = change_for(exists=before is not None, replaces=False, create_first=False, differs=before != after)
+    change = Change.CREATE if before is None else Change.NONE if before == after else Change.UPDATE
     resource = Resource(
         id=entry.key.id if entry else ResourceId("data", name), change=change, before=before, after=after
     )

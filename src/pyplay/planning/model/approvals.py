@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, Plan, Step
+from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step
 from pyplay.playbook.addresses import stable_address
 
 if TYPE_CHECKING:
@@ -60,6 +60,10 @@ class Approvals:
         This is allowed if the plan could not determine all hosts of the play, and `host` is not one that it found.
         """
         return play in self._plan.undecided_plays and play not in self.host(host).plays
+
+    def binds(self, host: str, play: str) -> bool:
+        """Whether the plan says what `host` does in the play with this address."""
+        return self.host(host).status is HostStatus.PLANNED and not self.allows_unplanned(host, play)
 
 
 def _index(steps: Iterable[Step]) -> Mapping[tuple[str, int], Sequence[Step]]:

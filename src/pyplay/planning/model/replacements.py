@@ -59,15 +59,3 @@ class Replacement:
     def removes_first(self) -> bool:
         """Whether the removals happen just before the step. Otherwise they happen after all tasks."""
         return self.change is Change.REPLACE
-
-
-def change_for(*, exists: bool, replaces: bool, create_first: bool, differs: bool) -> Change:
-    """Return the change for a resource that a task manages.
-
-    This is never `REMOVE`, which is only for resources that no task manages any more.
-    """
-    if not exists:
-        return Change.CREATE
-    if replaces:
-        return Change.CREATE_THEN_REMOVE if create_first else Change.REPLACE
-    return Change.UPDATE if differs else Change.NONE

@@ -164,6 +164,11 @@ class Step:
         """Whether applying the step changes something, or may do so."""
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
+    @property
+    def is_uncertain(self) -> bool:
+        """Whether the plan cannot tell if or how the step runs: it is undecided or contingent."""
+        return self.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)
+
 
 class HostStatus(StrEnum):
     """How planning ended for a host. Apply changes only hosts that are `PLANNED`."""

@@ -17,7 +17,7 @@ from pyplay.contract import outcome
 from pyplay.contract.uncertainty import MAY_NOT_CHANGE, PlanRound, Uncertainty
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.forecast import REGROUPS
-from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Verdict
+from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
 from pyplay.planning.predict.current_values import CurrentValues
 from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
 from pyplay.planning.predict.lookups import PlannedLookups
@@ -226,11 +226,7 @@ class _PlannedTask(TaskHooks):
         unknown = next(item for item in items if isinstance(item, Unknown))
         if self._conditions.may_break:
             return unknown.derived(defined=True)
-        if any(
-            step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)
-            for each in self._run.outcomes
-            for step in steps_of(each)
-        ):
+        if any(step.is_uncertain for each in self._run.outcomes for step in steps_of(each)):
             states["skipped"] = unknown.derived()
         return {**outcome.without_internal_keys(result), **states, "results": items}
 

@@ -45,7 +45,7 @@ from pyplay.planning.predict.probes import (
     judge,
     overwriting_task,
     recreated,
-    without_content,
+    without_known_content,
     without_stale_values,
 )
 from pyplay.planning.predict.undecided import examined, may_have_preview
@@ -180,9 +180,8 @@ class PlannedItem:
     async def _attempt_once(self, _proceed: RunAttempts, attempts: int) -> Result:
         """Probe the item, unless it is uncertain. A plan does not retry."""
         if contacts_host(self._item.task) and (creator := self._probe.forecast.task_with_mark(ABSENT)):
-            self._conditions.uncertainty = self._conditions.uncertainty or Uncertainty(
-                f"a host that cannot be used before '{creator}'"
-            )
+            absent = Uncertainty(f"a host that cannot be used before '{creator}'")
+            self._conditions.uncertainty = self._conditions.uncertainty or absent
         if self._conditions.uncertainty is not None:
             if traits_of(self._item.task.resolved_action).layer != "include_vars":
                 return self._leave_undecided(self._conditions.uncertainty)
@@ -267,13 +266,10 @@ class PlannedItem:
     def _set_unknown(self, names: list[str], unknown: Unknown) -> None:
         """Set each of the variables `names` to `unknown`, as if the task had returned them as facts."""
         if names:
-            facts = dict.fromkeys(names, unknown)
-            self._item.loop_state.store.take({"ansible_facts": facts}, self._item.task, self._item.host)
-            self._item.loop_state.overlay.update(
-                facts_as_variables(
-                    facts, self._item.task, self._item.templar(), lambda: self._item.base.scope, injects=True
-                )
-            )
+            item, facts = self._item, dict.fromkeys(names, unknown)
+            item.loop_state.store.take({"ansible_facts": facts}, item.task, item.host)
+            variables = facts_as_variables(facts, item.task, item.templar(), lambda: item.base.scope, injects=True)
+            item.loop_state.overlay.update(variables)
 
     # -- the probe -----------------------------------------------------------------------------------------------
 
@@ -288,15 +284,9 @@ class PlannedItem:
         except (ActionFailed, HostUnreachable, BecomeError, RunnerError) as error:
             self._probe.defer_if_fixable(error)
             raise
-        resources = [resource for call in self._recorder.calls for resource in call.resources]
+        resources, forecast, probe = self._recorder.resources, self._probe.forecast, self._probe
         judgement = judge(
-            call.task,
-            args,
-            answer,
-            resources,
-            self._probe.forecast,
-            read_only=self._probe.is_read_only_run,
-            unsure=self._probe.unsure,
+            call.task, args, answer, resources, forecast, read_only=probe.is_read_only_run, unsure=probe.unsure
         )
         answer.pop(LACKS, None)
         answer = self._conclude(args, answer, judgement)
@@ -344,27 +334,7 @@ class PlannedItem:
             return failure
         if verdict is Verdict.READ:
             return self._conclude_read(args, answer, cause)
-        self._probe.unknown_content = (
-            self._probe.stale_source() if self._probe.unknown_content is None else self._probe.unknown_content
-        )
-        reason = f"what '{cause}' does" if cause else ""
-        if self._probe.unsure and cause == self._item.task.label:
-            reason = "what the task itself does first, such as refreshing package lists"
-        if writer := overwriting_task(
-            (each for call in self._recorder.calls for each in call.resources), self._probe.forecast
-        ):
-            reason = (
-                f"what '{writer}' does: it writes the whole file, so the two tasks may undo each other's changes in "
-                "every run"
-            )
-        if self._probe.unknown_content is not None:
-            self._recorder.calls = [without_content(call) for call in self._recorder.calls]
-            reason = self._probe.unknown_content.reason
-        if cause:
-            drop_stale = partial(without_stale_values, forecast=self._probe.forecast, unsure=self._probe.unsure)
-            self._recorder.calls = [
-                replace(call, resources=tuple(map(drop_stale, call.resources))) for call in self._recorder.calls
-            ]
+        reason = self._drop_unknown_values(cause)
         if answer.get("skipped") and verdict is Verdict.ACTION:  # the apply has nothing to compare
             self._recorder.calls.clear()
         harmless = verdict is Verdict.ACTION and traits.is_harmless(self._item.task, args)
@@ -387,6 +357,24 @@ class PlannedItem:
         self._set_unknown(fact_names_in(answer), unknown.derived())
         return {PREDICTED_RESULT_KEY: unknown, **self._as_current(answer)}
 
+    def _drop_unknown_values(self, cause: str) -> str:
+        """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
+        probe, recorder = self._probe, self._recorder
+        if probe.unknown_content is None:
+            probe.unknown_content = probe.stale_source()
+        if probe.unknown_content is not None:
+            recorder.map_resources(without_known_content)
+        if cause:
+            recorder.map_resources(partial(without_stale_values, forecast=probe.forecast, unsure=probe.unsure))
+        if probe.unknown_content is not None:
+            return probe.unknown_content.reason
+        if writer := overwriting_task(recorder.resources, probe.forecast):
+            rivalry = "it writes the whole file, so the two tasks may undo each other's changes in every run"
+            return f"what '{writer}' does: {rivalry}"
+        if probe.unsure and cause == self._item.task.label:
+            return "what the task itself does first, such as refreshing package lists"
+        return f"what '{cause}' does" if cause else ""
+
     def _as_current(self, answer: Result) -> Result:
         if answer.get("skipped") and traits_of(self._item.task.resolved_action).ahead == "command":
             answer = SKIPPED_COMMAND
@@ -401,10 +389,8 @@ class PlannedItem:
                 self._effects.mark(variables_of(self._item.host), NEW_FACTS)
         elif cause:
             self._planned = self._step(Verdict.READ, settled=False, reason=f"what '{cause}' does", calls=())
-            unknown = self._shape.unknown(
-                f"what '{self._item.task.label}' reads after '{cause}'",
-                changed=None if self._probe.is_read_only_run else False,
-            )
+            changed = None if self._probe.is_read_only_run else False
+            unknown = self._shape.unknown(f"what '{self._item.task.label}' reads after '{cause}'", changed=changed)
             names = fact_names_in(answer)
             self._set_unknown([*names, *traits.fact_names(self._item.task, args)], unknown.derived(defined=True))
             return {PREDICTED_RESULT_KEY: unknown, **self._as_current(answer)}

@@ -77,12 +77,7 @@ class PlannedLifecycle:
 
     def conclude(self, proceed: Callable[[Judgement], Result], answer: Result, judgement: Judgement) -> Result:
         """Make the item's step with `proceed`, as a replacement if it is one, and return the item's result."""
-        managed = [
-            resource
-            for call in self._recorder.calls
-            for resource in call.resources
-            if resource.change is not Change.READ
-        ]
+        managed = [resource for resource in self._recorder.resources if resource.change is not Change.READ]
         if self._recorder.ledger_view is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
             return proceed(judgement)
         records, scope = self._recorder.ledger_view.lifecycle, managed[0].endpoint or self._probe.machine()
@@ -97,10 +92,8 @@ class PlannedLifecycle:
             judgement = replace(judgement, verdict=Verdict.CHANGE)
         elif replacement is not None:
             judgement = replace(judgement, cause=judgement.cause or TRIGGERED_BY)
-        self._recorder.replacement, removed_ids = (
-            replacement,
-            set[ResourceId](replacement.resources if replacement else ()),
-        )
+        self._recorder.replacement = replacement
+        removed_ids = set[ResourceId](replacement.resources if replacement else ())
         if asks_for_replacement(self._item.task) and any(resource.change is Change.CREATE for resource in managed):
             former = records.claimed(scope, self._item.host, self._item.task.address, self._recorder.claimant.key())
             removed_ids |= {entry.key.id for entry in former} - {resource.id for resource in managed}
@@ -121,12 +114,8 @@ class PlannedLifecycle:
         A resource is replaced if `reasons` has one for it, or if `replace_triggered_by` fires. The controller later
         decides which removals are needed.
         """
-        staying = [
-            resource
-            for resource in resources
-            if resource.change in (Change.NONE, Change.UPDATE) and resource.after is not None
-        ]
-        names = frozenset(resource.id for resource in staying if not resource.implied)
+        existing = (each for each in resources if each.change in (Change.NONE, Change.UPDATE))
+        names = frozenset(each.id for each in existing if each.after is not None and not each.implied)
         if not self._rules.is_renewed and (named := names.intersection(reasons)):
             return Replacement(resources=named, forced=True, notes=tuple(sorted({reasons[name] for name in named})))
         return replace(self._triggered, resources=names) if self._triggered and names else None

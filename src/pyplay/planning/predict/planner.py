@@ -32,8 +32,6 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.planning.predict.builder import PlanBuilder
 
-_UNCERTAIN_VERDICTS = (Verdict.UNDECIDED, Verdict.CONTINGENT)
-
 
 class Planner(Observer):
     """Observes the planning run, and adds its steps to `builder`, and what it evaluates to `trace`."""
@@ -186,7 +184,7 @@ def _may_fail(step: Step) -> bool:
 
 
 def _uncertainty_of(result: TaskResult) -> Uncertainty | None:
-    step = next((step for step in steps_of(result) if step.verdict in _UNCERTAIN_VERDICTS), None)
+    step = next((step for step in steps_of(result) if step.is_uncertain), None)
     return step and Uncertainty(step.reason, step.decided_by, step.verdict is Verdict.CONTINGENT, step.condition)
 
 
@@ -202,5 +200,5 @@ def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) 
         settled=verdict is Verdict.FAILURE,
         reason=reason,
         harmless=harmless,
-        open_ended=verdict in _UNCERTAIN_VERDICTS and task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE),
+        open_ended=verdict is not Verdict.FAILURE and task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE),
     )

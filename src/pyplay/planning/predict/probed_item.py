@@ -121,16 +121,11 @@ class ItemProbe:
     def _resources_from_ledger(self, args: ModuleOptions, call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
         ledger_view = self.recorder.ledger_view
-        if (
-            ledger_view is None
-            or not ledger_view.trusts
-            or uses_result(self._item.task)
-            or self.forecast.task_with_mark(OPAQUE)
-        ):
+        if ledger_view is None or not ledger_view.trusts or uses_result(self._item.task):
             return ()
-        if args.get("state") in ("restarted", "reloaded", "touch") or (
-            call_options.get("blobs") and "checksum" not in args
-        ):
+        always_acts = args.get("state") in ("restarted", "reloaded", "touch")
+        has_unknown_blob = call_options.get("blobs") and "checksum" not in args
+        if always_acts or has_unknown_blob or self.forecast.task_with_mark(OPAQUE):
             return ()
         claimant = ledger_view.stack, self._item.host, self._item.task.address, self.recorder.claimant.key()
         resources = ledger_view.recorded_resources(self.machine(), claimant, to_stored(args))
@@ -171,9 +166,8 @@ class ItemProbe:
         self.unsure |= finding.unsure
         if changing := tuple(each for each in finding.resources if each.changes):
             self._own_forecast.add(Effect(task=self._item.task.label, resources=changing))
-        if not traits_of(
-            self._item.task.resolved_action
-        ).name:  # an action plugin's call may depend on its earlier calls
+        # An action plugin's call may depend on its earlier calls.
+        if not traits_of(self._item.task.resolved_action).name:
             self.unsure |= any(module_call.changed for module_call in self.recorder.calls)
         return finding
 
@@ -198,20 +192,13 @@ class ItemProbe:
     def defer_if_fixable(self, error: Exception) -> None:
         """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
         forecast, controller = self.forecast, self.journal.forecast(CONTROLLER)
+        opaque = forecast.task_with_mark(OPAQUE)
         if isinstance(error, ActionFailed):  # a source file on the controller may not exist yet
             cause = controller.first if traits_of(self._item.task.resolved_action).local_file else ""
         elif isinstance(error, BecomeError):
-            cause = (
-                forecast.task_with_mark(OPAQUE) or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
-            )
-        else:
-            cause = (
-                forecast.task_with_mark(OPAQUE)
-                or forecast.changes_kind("user")
-                or controller.task_with_mark(PROVISIONS)
-            )
-            if cause:
-                self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
+            cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
+        elif cause := opaque or forecast.changes_kind("user") or controller.task_with_mark(PROVISIONS):
+            self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
             Unknown(f"what '{cause}' does; currently: {error}").refuse()
 
@@ -220,14 +207,9 @@ class ItemProbe:
         controller = self.journal.forecast(CONTROLLER)
         if not controller.first:
             return None
-        sources = [
-            str(module_call.args["_source"]) for module_call in self.recorder.calls if "_source" in module_call.args
-        ]
-        built = (
-            controller.task_with_mark(OPAQUE)
-            if sources and traits_of(self._item.task.resolved_action).name == "copy"
-            else ""
-        )
+        sources = [str(call.args["_source"]) for call in self.recorder.calls if "_source" in call.args]
+        is_copy = sources and traits_of(self._item.task.resolved_action).name == "copy"
+        built = controller.task_with_mark(OPAQUE) if is_copy else ""
         cause = built or first_cause(map(controller.writes, sources))
         return Unknown(f"a file on the controller after '{cause}'") if cause else None
 

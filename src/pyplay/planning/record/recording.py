@@ -21,6 +21,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.claiming import Claimant, may_destroy
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
+from pyplay.planning.record.protecting import check_unprotected
 from pyplay.planning.record.protocol import CANDIDATES, IDS
 from pyplay.planning.record.secrecy import Secrecy, holds_secret
 from pyplay.planning.record.traits import never_changed
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
     from pyplay.contract.messages import TaskResult
+    from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.source.shapes import Result
@@ -119,15 +121,10 @@ class ItemRecorder:
 
     async def _add_recorded_ids(self, proceed: SendCall, call: RemoteCall) -> Result:
         declaration = None if traits_of(call.name).name else call.remote.declaration(call.name)
-        if (
-            self.ledger_view is None
-            or self.is_check_mode
-            or declaration is None
-            or not declaration.tracks_ids(call.args)
-        ):
-            return await proceed(call)
-        candidates = self.ledger_view.ids.candidates(declaration, call.args, self.item, self.claimant.key())
-        return await proceed(call._replace(args={**call.args, CANDIDATES: candidates}))
+        if self.ledger_view and not self.is_check_mode and declaration and declaration.tracks_ids(call.args):
+            candidates = self.ledger_view.ids.candidates(declaration, call.args, self.item, self.claimant.key())
+            call = call._replace(args={**call.args, CANDIDATES: candidates})
+        return await proceed(call)
 
     async def run(self, parts: ItemParts, steps: Callable[[], Sequence[Step]]) -> ItemOutcome:
         """Run the item under its replay key, and attach to its outcome what `steps` then returns."""
@@ -145,7 +142,7 @@ class ItemRecorder:
             return Verdict.FAILURE
         if self.item.arguments is None or not contacts_host(self.item.task):
             return None
-        if any(resource.changes for call in self.calls for resource in call.resources):
+        if any(resource.changes for resource in self.resources):
             return Verdict.CHANGE
         return Verdict.ACTION if result.get("changed") else Verdict.NONE
 
@@ -259,8 +256,6 @@ class ItemRecorder:
         self.claimant.take_route(connection, become)
         self._environment = call.remote.environment
         if self.ledger_view.records and may_destroy(call.args) and not self.is_check_mode:
-            from pyplay.planning.record.protecting import check_unprotected  # noqa: PLC0415  # rarely needed
-
             request, protections = self.probe_request(), self.ledger_view.protections
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         try:
@@ -287,6 +282,15 @@ class ItemRecorder:
         else:
             self.job = finding.check if call.name != JOB_STATUS and "ansible_job_id" in finding.result else None
         self.calls.append(self._for_ledger(made, finding, call.options))
+
+    @property
+    def resources(self) -> list[Resource]:
+        """The resources of all recorded calls."""
+        return [resource for call in self.calls for resource in call.resources]
+
+    def map_resources(self, change: Callable[[Resource], Resource]) -> None:
+        """Replace each resource of the recorded calls by what `change` makes of it."""
+        self.calls = [replace(call, resources=tuple(map(change, call.resources))) for call in self.calls]
 
     def note_machine(self, finding: Finding, connection: ConnectionOptions) -> None:
         """Tell the ledger which machine has answered, if `finding` says so."""

@@ -73,7 +73,7 @@ class History:
 
 def _events_of(host: str, step: Step) -> Iterator[ChangeEvent]:
     key, scope = None if step.item == WHOLE_TASK else step.key, step.scope or host
-    if step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT):
+    if step.is_uncertain:
         yield ChangeEvent(key, Change.UPDATE, None, sure=False, scope=scope)
     elif step.replacement is not None and step.replacement.forced:
         yield ChangeEvent(key, Change.REPLACE, frozenset(), step.replacement.sure, scope)

@@ -155,6 +155,7 @@ def _distinct_steps(plan: Plan) -> Iterable[Step]:
 def _may_write_to_controller(step: Step) -> bool:
     if step.verdict is Verdict.READ or (step.verdict is Verdict.NONE and step.settled):
         return False
-    is_uncertain = step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)  # then `delegate_to` is uncertain too
+    if step.is_uncertain:  # then `delegate_to` is uncertain too
+        return True
     traits = traits_of(step.action)
-    return is_uncertain or step.scope == CONTROLLER or not traits.name or (traits.writes_here and not traits.statement)
+    return step.scope == CONTROLLER or not traits.name or (traits.writes_here and not traits.statement)

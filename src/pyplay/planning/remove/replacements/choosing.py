@@ -9,7 +9,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement, change_for
+from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.planning.model.reports import claimant_of, key_of
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.remove.dispositions import describe, other_claims, own_disposition
@@ -134,8 +134,8 @@ class Renewals:
         obstacles += [f"{describe(e)} needs it" for e in present if e.key.id not in extent and needed & set(e.needs)]
         if why := next(filter(None, obstacles), ""):
             return downgrade_to_reapply(requested, why)
-        change = change_for(exists=True, replaces=True, create_first=False, differs=False)
-        return replace(requested, resources=frozenset(roots), change=change, removals=tuple(in_order(removals)))
+        ordered = tuple(in_order(removals))
+        return replace(requested, resources=frozenset(roots), change=Change.REPLACE, removals=ordered)
 
     def _can_recreate(self, number: int, entry: LedgerEntry) -> bool:
         """Whether a step can create the resource again.
@@ -217,9 +217,7 @@ class Successors:
             )
         if why := self._reason_to_remove_last(number, removals, users):
             notes.append(f"the old one is removed last: {why}")
-        change = change_for(
-            exists=True, replaces=True, create_first=bool(create_first or why or not removed), differs=True
-        )
+        change = Change.CREATE_THEN_REMOVE if create_first or why or not removed else Change.REPLACE
         own = tuple(item for item in removals if item.key not in self._chosen_removals)
         return Replacement(
             resources=frozenset(item.id for item in new if removed),

@@ -1,0 +1,273 @@
+"""Before a task of an apply runs, check that a changed read does not lead it anywhere else than the plan did.
+
+An apply repeats the tasks that only read. Say that `stat` found no file in the plan, and finds one now. A later task
+with `when: not file.stat.exists` would then be skipped, although the user has approved its change. That is a
+*deviation*, and it stops the host.
+
+A variable that has changed in this way has a version for each of three *views* (see `variables.versions`):
+
+- PLANNED: the value that the plan saw.
+- FRESH: the value that was just read. Conditions see this one.
+- STORED: the fresh value, with its volatile parts pinned to those of the plan. Arguments see this one.
+
+The check evaluates the task's loop, conditions, delegate and arguments once as the task will, and once in the planned
+view, and compares the two. These *rehearsals* replay the plan's lookups and run no others. What the plan left undecided
+is not compared.
+"""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, TypeVar
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.apply.rereads import both_values, flipped, relevant, source_of
+from pyplay.planning.model.steps import WHOLE_TASK
+from pyplay.planning.model.values import differences, is_known, to_stored
+from pyplay.planning.record.recording import contacts_host, replay_key_name
+from pyplay.planning.render.document import SUBJECTS
+from pyplay.planning.render.plan_text import pluralize
+from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.arguments import render_arguments
+from pyplay.tasks.keywords import FalseCondition, delegate_of, first_false
+from pyplay.tasks.loops import evaluate_loop, has_loop
+from pyplay.templating.syntax import is_template
+from pyplay.templating.views import VIEW, View, viewing
+from pyplay.variables.versions import Versions
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping, Sequence
+
+    from pyplay.planning.apply.rereads import ChangedRead, ReadTrail
+    from pyplay.planning.model.approvals import Approvals
+    from pyplay.source.shapes import ModuleOptions, Variables
+    from pyplay.tasks.task_run import TaskRun
+    from pyplay.templating.templar import Templar
+
+T = TypeVar("T")
+Mask: TypeAlias = "Callable[[str], str]"
+
+_DIFFERS = "differs from the plan"
+_ONLY_REPORTING = frozenset({"assert", "debug", "pause", "set_stats", "validate_argument_spec"})
+"""The actions whose conditions are not compared, because nothing depends on whether they run."""
+
+
+class Deviation(NamedTuple):
+    """How a task differs from the plan. `by_condition` says whether volatile values may be the cause."""
+
+    lines: list[str]
+    by_condition: bool
+
+
+class _NoValue(Enum):
+    """Why an expression has no value in a rehearsal."""
+
+    UNRECORDED = "it needs a lookup that the plan did not record"
+    ERROR = "it cannot be evaluated"
+
+
+class _Item(NamedTuple):
+    """What one loop item comes to in one view. A task without a loop has one item, without `variables`.
+
+    Attributes:
+        false_condition: The condition that skips the item, or None if it runs.
+        continues: Whether the loop goes on after the item, in spite of `break_when`.
+        args: The rendered arguments. Empty if the item is skipped, or if `AppliedItem` compares them.
+    """
+
+    variables: Variables
+    false_condition: FalseCondition | _NoValue | None
+    continues: bool | _NoValue
+    delegate: str | _NoValue | None
+    args: ModuleOptions
+
+
+class FreshVariables(dict[str, Any]):
+    """Loop variables that only conditions see. They hide those that were derived from pinned values."""
+
+    def get(self, name: str, default: Any = None, /) -> Any:
+        """Return the variable `name` in the fresh view, and `default` in the others."""
+        return super().get(name, default) if VIEW.get() is View.FRESH else default
+
+
+class DeviationCheck:
+    """The check of the task of `run`. `trail` must watch the task's templar."""
+
+    def __init__(self, run: TaskRun, trail: ReadTrail, approvals: Approvals) -> None:
+        self._task, self._host, self._base, self._names = run.task, run.host, run.base, run.context.names
+        self._trail, self._approvals = trail, approvals
+        self._traits = traits_of(run.task.resolved_action)
+        self._is_set_fact = self._traits.name == "set_fact"
+        self._fresh_loop: Sequence[Variables] = ()  # empty unless it has other items than the real loop, but as many
+        self._facts_by_view: dict[View, dict[str, Any]] = {}  # what a `set_fact` would set
+
+    def find(self, loop: Sequence[Variables], is_hidden: Callable[[], bool]) -> Deviation | None:
+        """Return how the task differs from the plan, or None. `loop` holds the variables of each of its items.
+
+        If `is_hidden` returns true, the lines show no values. It is called late, when the task's reads are known.
+        """
+        fresh_loop = self._loop_in(View.FRESH, loop)
+        self._fresh_loop = fresh_loop if len(fresh_loop) == len(loop) and fresh_loop != loop else ()
+        if self._traits.name in _ONLY_REPORTING:
+            return None
+        now = self._items_in(View.STORED, loop)  # this also shows the trail which variables the task reads
+        if not self._trail.reads():
+            return None
+        planned = self._items_in(View.PLANNED, self._loop_in(View.PLANNED, loop))
+        if self._is_set_fact:  # for `versions`
+            self._items_in(View.FRESH, self._fresh_loop or loop)
+        if self._is_undecided(WHOLE_TASK):
+            return None
+        if len(loop) == len(planned) != len(fresh_loop):  # only pinned values have kept the loop at its length
+            return Deviation([_resized(len(planned), len(fresh_loop))], by_condition=True)
+        return self._compare_loops(planned, now, None if is_hidden() else self._base.environment.secrets.mask)
+
+    def fresh_variables(self, position: int) -> Variables:
+        """Return the variables that the conditions of the loop item at `position` see in place of its own."""
+        return FreshVariables(self._fresh_loop[position]) if 0 <= position < len(self._fresh_loop) else {}
+
+    def versions(self, stored: Variables) -> Iterator[Versions]:
+        """After a `set_fact` has set the variables `stored`, yield the versions of those that differ between views."""
+        if View.FRESH not in self._facts_by_view:
+            return
+        now, fresh, planned = (self._facts_by_view[view] for view in (View.STORED, View.FRESH, View.PLANNED))
+        reads = self._trail.reads()
+        reads = tuple(reads if any(read.is_hidden for read in reads) else relevant(reads, source_of(self._task)))
+        for name, value in stored.items():
+            others = fresh.get(name, value), planned.get(name, value)
+            if name in now and now[name] == value and others != (value, value):
+                yield Versions("set_facts", name, value, *others, reads)
+
+    # -- evaluating the task in one view -------------------------------------------------------------------------
+
+    def _rehearse(self, view: View, position: int | None, evaluate: Callable[[], T]) -> T | _NoValue:
+        """Call `evaluate` with the variables of `view`, and the lookup results that the plan has for `position`."""
+        replay_key = Rehearsal(replay_key_name(self._task, self._host, position), self._base.environment.state)
+        try:
+            with replay_key, viewing(view):
+                return evaluate()
+        except UnrecordedQuestion:
+            return _NoValue.UNRECORDED
+        except AuthorError:
+            return _NoValue.ERROR
+
+    def _loop_in(self, view: View, real_loop: Sequence[Variables]) -> Sequence[Variables]:
+        """Return the variables of the loop's items in `view`, or `real_loop` if that is not possible."""
+        if not has_loop(self._task) or not self._trail.reads():
+            return real_loop
+        loop = self._rehearse(view, None, lambda: evaluate_loop(self._task, self._base))
+        return real_loop if isinstance(loop, _NoValue) else list(loop.variables())
+
+    def _items_in(self, view: View, loop: Sequence[Variables]) -> list[_Item]:
+        """Evaluate each item of `loop`. The items of a `set_fact` see what the earlier ones have set."""
+        facts = self._facts_by_view[view] = {}
+        items: list[_Item] = []
+        for position, variables in enumerate(loop):
+            items.append(self._item_in(view, position, self._base.with_vars({**facts, **variables}), variables))
+            if self._is_set_fact:
+                facts.update(items[-1].args)
+        return items
+
+    def _item_in(self, view: View, position: int, templar: Templar, variables: Variables) -> _Item:
+        task, control = self._task, self._task.loop_control
+        if fresh := self.fresh_variables(position):
+            templar = templar.with_vars(fresh)
+        false_condition = self._rehearse(view, position, lambda: first_false(templar, task.when, "when"))
+        continues: bool | _NoValue = True
+        if control is not None and control.break_when:
+            continues = self._rehearse(view, None, lambda: first_false(templar, control.break_when, "") is not None)
+        if false_condition is not None:
+            return _Item(variables, false_condition, continues, None, {})
+        delegate = task.delegate_to and self._rehearse(view, position, lambda: delegate_of(templar, task))
+        # `AppliedItem` compares the arguments of a module. Here that only serves to stop a loop before it begins.
+        needs_args = has_loop(task) if contacts_host(task) else self._traits.name != "fail"
+        args = needs_args and self._rehearse(view, position, lambda: render_arguments(task, templar, self._names))
+        return _Item(variables, None, continues, delegate, args if isinstance(args, dict) else {})
+
+    # -- comparing the planned items with the present ones -------------------------------------------------------
+
+    def _compare_loops(self, planned: Sequence[_Item], now: Sequence[_Item], mask: Mask | None) -> Deviation | None:
+        """Return the first difference. An item that only one side has counts unless it is skipped."""
+        resized = [_resized(len(planned), len(now))] if len(planned) != len(now) else []
+        for position, (old, new) in enumerate(zip(planned, now, strict=False)):
+            if found := self._compare_items(position, old, new, mask):
+                prefix = f"item {position + 1}: " if has_loop(self._task) else ""
+                return found._replace(lines=resized + [prefix + line for line in found.lines])
+            if old.continues is False:
+                return None
+        surplus = (*planned[len(now) :], *now[len(planned) :])
+        return Deviation(resized, by_condition=False) if any(item.false_condition is None for item in surplus) else None
+
+    def _compare_items(self, position: int, old: _Item, new: _Item, mask: Mask | None) -> Deviation | None:
+        was_false, is_false = old.false_condition, new.false_condition
+        if self._is_undecided(position) or isinstance(was_false, _NoValue) or is_false is _NoValue.UNRECORDED:
+            return None
+        if is_false is _NoValue.ERROR:
+            return Deviation(["its condition can no longer be evaluated"], by_condition=True)
+        if was_false is not None and is_false is None:
+            return Deviation([flipped(was_false.condition, holds_now=True)], by_condition=True)
+        if was_false is None and is_false is not None:
+            return Deviation([flipped(is_false.condition, holds_now=False)], by_condition=True)
+        if {old.continues, new.continues} == {True, False}:
+            return Deviation([flipped("break_when", holds_now=not new.continues)], by_condition=True)
+        lines = list(self._differing_values(position, old, new, mask))
+        return Deviation(lines, by_condition=False) if lines else None
+
+    def _differing_values(self, position: int, old: _Item, new: _Item, mask: Mask | None) -> Iterator[str]:
+        """Yield a line for the delegate, an include's item and each argument, if the plan has another value."""
+        if old.delegate != new.delegate and not any(isinstance(item.delegate, _NoValue) for item in (old, new)):
+            yield f"its delegate {both_values(old.delegate, new.delegate, mask) if mask else _DIFFERS}"
+        if not (old.args and new.args):
+            return
+        if self._traits.statement and self._is_other_item(to_stored(old.variables), to_stored(new.variables)):
+            yield f"the item {_DIFFERS}"
+        planned, now = to_stored(old.args), to_stored(new.args)
+        for name in differences(planned, now):
+            if self._is_set_fact and self._is_reviewed_variable(name, planned.get(name)):
+                yield f"the value of {name} {_DIFFERS}"
+            elif not self._is_set_fact and self._is_reviewed_argument(position, name):
+                yield difference_line(name, planned.get(name), now.get(name), mask)
+
+    # -- what the plan has promised ------------------------------------------------------------------------------
+
+    def _is_undecided(self, position: int) -> bool:
+        return any(step.is_uncertain for step in self._approvals.own_steps(self._host, self._task.address, position))
+
+    @cached_property
+    def _lasting_reads(self) -> list[ChangedRead]:
+        """The changed reads behind the task, without volatile values and the results of tasks that manage something."""
+        return [read for read in self._trail.reads(volatile=False) if read.only_reads]
+
+    def _is_other_item(self, planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
+        """Whether an include's item differs. A third party's record is not compared: part of it may always change."""
+        is_record = _holds_record(planned.get(planned.get("ansible_loop_var", "")))
+        return planned != now and any(read.is_builtin or not is_record for read in self._lasting_reads)
+
+    def _is_reviewed_variable(self, name: str, planned: Any) -> bool:
+        """Whether a `set_fact` must give `name` its planned value.
+
+        A whole record, such as a file's status, need not stay the same. Its parts are compared where they are used.
+        """
+        is_known_value = not is_template(name) and self._approvals.knew_variable(self._task.address, name)
+        return is_known_value and bool(self._lasting_reads) and not _holds_record(planned)
+
+    def _is_reviewed_argument(self, position: int, name: str) -> bool:
+        steps = self._approvals.own_steps(self._host, self._task.address, position)
+        return all(step.arguments is not None and is_known(step.arguments.get(name)) for step in steps)
+
+
+def _resized(planned: int, now: int) -> str:
+    return f"the loop had {pluralize(planned, 'item')} in the plan, but now has {now}"
+
+
+def _holds_record(value: Any) -> bool:
+    return is_map(value) or (is_list(value) and any(map(_holds_record, value)))
+
+
+def difference_line(name: str, planned: Any, now: Any, mask: Mask | None) -> str:
+    """Say that the argument `name` differs. Values are shown only with a `mask`, and only where plans show them."""
+    subject = "its free-form argument" if name == "_raw_params" else f"the option {name}"
+    return f"{subject} {both_values(planned, now, mask) if mask and name in SUBJECTS else _DIFFERS}"
