@@ -19,7 +19,7 @@ from functools import partial
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Transaction
 from pyplay.ledger.store.connect import connect
-from pyplay.source import sealing
+from pyplay.source import user_key
 
 ROWS = 300
 COPY = "INSERT INTO pyplay_entries SELECT workspace, ?, kind, name, version, body, receipts FROM first"
@@ -46,7 +46,7 @@ def rows(hosts: int = 10_000) -> None:
         LedgerEntry(key=Key("h", "path", f"/etc/app/{row}"), attributes=attributes, claims=(claim,))
         for row in range(ROWS)
     ]
-    key, measure = LedgerKey(partial(sealing.Key, b"")), partial(timeit.timeit, timer=time.process_time, number=1)
+    key, measure = LedgerKey(partial(user_key.Key, b"")), partial(timeit.timeit, timer=time.process_time, number=1)
     with tempfile.TemporaryDirectory() as top, closing(connect(f"{top}/ledger.db", "default", key)) as ledger:
         ledger.write(Transaction(put=[*entries]))
         ledger.database.execute("CREATE TEMP TABLE first AS SELECT * FROM pyplay_entries")

@@ -16,8 +16,18 @@ import pytest
 from ledger_rows import FILE, ledger_at, report
 
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
-from pyplay.ledger.locks import WORKSPACE, Locks
-from pyplay.ledger.model import IDENTITY, Claim, Document, Key, LedgerEntry, Ownership, Transaction, Unreadable
+from pyplay.ledger.locks import Locks
+from pyplay.ledger.model import (
+    IDENTITY,
+    WORKSPACE,
+    Claim,
+    Document,
+    Key,
+    LedgerEntry,
+    Ownership,
+    Transaction,
+    Unreadable,
+)
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.schema import MIGRATIONS, migrate
 from pyplay.ledger.store.sqlite import check_local

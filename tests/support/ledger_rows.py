@@ -13,7 +13,7 @@ from pyplay.ledger.model import Claim, Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.store.connect import connect
 from pyplay.planning.record.machine_identity import machine_identity_of
-from pyplay.source import sealing
+from pyplay.source import user_key
 
 if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
@@ -24,7 +24,7 @@ FILE = Key("web1", "path", "/etc/app.conf")
 
 def ledger_at(location: object, workspace: str = "default", key: str = KEY) -> Ledger:
     """Return a ledger whose secrets a command with `PYPLAY_KEY=key` can read."""
-    return connect(str(location), workspace, LedgerKey(partial(sealing.Key, key.encode())))
+    return connect(str(location), workspace, LedgerKey(partial(user_key.Key, key.encode())))
 
 
 def machine_identity(machine_id: str, address: str = "web1", key: str = "", *, checked: bool = True) -> dict[str, Any]:

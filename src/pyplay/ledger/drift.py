@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.model import Key, LedgerEntry, Unreadable
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, text_digest
-from pyplay.source.booleans import read_boolean
 from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
 from pyplay.ledger.errors import LedgerError, LockedError
-from pyplay.ledger.model import Holder
+from pyplay.ledger.model import WORKSPACE, Holder
 from pyplay.source.user import who_am_i
 
 if TYPE_CHECKING:
@@ -22,8 +22,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.store.sql import Ledger
 
-WORKSPACE = "*"
-"""The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""
 
 LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""

@@ -39,6 +39,9 @@ ENVIRONMENT = "_environment"
 ON_DESTROY = "on_destroy"
 """The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions, always encrypted."""
 
+WORKSPACE = "*"
+"""The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""
+
 
 class Key(NamedTuple):
     """Identifies a resource. `scope` is the machine on which its module calls run, or else an endpoint."""

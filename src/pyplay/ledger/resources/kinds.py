@@ -4,6 +4,7 @@ The host's side of a kind is its class in `remote.module_utils.resources`.
 """
 
 # ruff: noqa: ARG002  # most kinds need only some of the arguments of `managed`
+# pyright: reportUnusedClass=false
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar

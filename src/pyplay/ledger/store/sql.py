@@ -11,8 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError
-from pyplay.ledger.locks import WORKSPACE
-from pyplay.ledger.model import ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
+from pyplay.ledger.model import WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
 from pyplay.ledger.receipts import recorded_calls, valid_receipts
 
 if TYPE_CHECKING:
