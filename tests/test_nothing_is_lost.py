@@ -138,7 +138,8 @@ PLACES = [
     Place("the staging directory of a killed unarchive", OURS, "remote/module_utils/pinning.py",
           "test_leftovers_of_killed_runs_are_removed_even_if_nothing_is_unpacked"),
     Place("resources, by prune, undo and destroy", OURS,
-          "remote/module_utils/undo/context.py remote/module_utils/undo/parts.py remote/module_utils/undo/paths.py",
+          "remote/module_utils/undo/context.py remote/module_utils/undo/parts.py remote/module_utils/undo/paths.py "
+          "remote/module_utils/resources/sysctl.py",
           "test_prune_undo_and_destroy"),
     Place("the resources of an application that leaves a playset", OURS, "playset/sync/jobs.py",
           "test_resources_follow_a_rename_and_are_listed_before_they_are_destroyed"),
