@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyplay.engine.meta import BATCH_ACTIONS, HOST_ACTIONS
-from pyplay.report.meta_lines import meta_lines
+from pyplay.report.lines import meta_lines
 
 
 @pytest.mark.parametrize("action", BATCH_ACTIONS)

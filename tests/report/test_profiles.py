@@ -9,9 +9,7 @@ import pytest
 from pyplay.contract.events import TaskStart
 from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
-from pyplay.report.reporters.profile_roles import ProfileRolesReporter
-from pyplay.report.reporters.profile_tasks import ProfileOptions, ProfileTasksReporter
-from pyplay.report.stopwatch import Stopwatch
+from pyplay.report.reporters.timing import ProfileOptions, ProfileRolesReporter, ProfileTasksReporter, Stopwatch
 
 TASKS = [
     TaskStart(name="r : one", id=1, role="r", action="command"),

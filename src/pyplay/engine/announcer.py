@@ -38,7 +38,7 @@ from pyplay.contract.events import (
 )
 from pyplay.contract.messages import Activity
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.no_log import redact_item_result, redact_task_result
+from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -47,10 +47,15 @@ if TYPE_CHECKING:
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import ItemResult, JobReport, OutputLines, TaskResult
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ResultView
 
 _BUGS = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 """What a reporter may raise for a value that it did not expect. Hosts choose values, and must not end the run."""
 _NOT_SHOWN = "(not shown)"
+
+_STATUS_KEYS = ("changed", "failed", "skipped", "unreachable", "attempts", "retries")
+_NOTICE_KEYS = ("warnings", "deprecations")
+_HIDDEN = "(hidden by no_log)"
 
 
 class Announcer:
@@ -236,3 +241,25 @@ class Announcer:
             task = self._tasks.get(task_id)
             self._task = Subject(self._run.run, self._play.play, task_id, "" if task is None else task.address)
         return self._task
+
+
+def redact_task_result(original: TaskResult) -> TaskResult:
+    """Return the `no_log` result `original` with its status, but without its values."""
+    result = _status_only(original.result)
+    if original.looped and "results" in original.result:
+        result["results"] = [_status_only(item) for item in original.result["results"] if is_map(item)]
+    return replace(original.without_requests(), result=result, label=None)
+
+
+def redact_item_result(original: ItemResult) -> ItemResult:
+    """Return `original` without its item and values."""
+    return replace(original, result=_status_only(original.result), label=None)
+
+
+def _status_only(result: ResultView) -> dict[str, Any]:
+    redacted: dict[str, Any] = {
+        key: value if isinstance(value, int) else bool(value) for key, value in result.items() if key in _STATUS_KEYS
+    }
+    redacted |= {key: [_HIDDEN] for key in _NOTICE_KEYS if result.get(key)}
+    redacted |= {key: result[key] for key in ("_ansible_origin", "ansible_loop_var") if key in result}
+    return {**redacted, "exception": _HIDDEN} if "exception" in result else redacted

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.events import CENSORED_ITEM
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.engine.freeze import hashable_key
 from pyplay.engine.selection import select
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.compile import role_handlers
@@ -22,6 +21,7 @@ from pyplay.source import inputs
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Mapping, Sequence
@@ -263,3 +263,24 @@ def include_origin(task: Task) -> Origin:
         if origin is not None:
             return origin
     return task.origin
+
+
+def hashable_key(value: Any) -> Hashable:
+    """Return a hashable key for `value`. Equal values get equal keys, even if they contain lists or dicts."""
+    if isinstance(value, dict):
+        pairs = dict[Any, Any](value)  # pyright: ignore[reportUnknownArgumentType]  # keys and values are of any type
+        return "dict", tuple((key, hashable_key(part)) for key, part in pairs.items())
+    if isinstance(value, (list, tuple)):
+        parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
+        return "list", tuple(hashable_key(part) for part in parts)
+    if isinstance(value, Placeholder):
+        return "stand-in", id(value)
+    # Convert integers to text, because only the hash of text is randomized. Otherwise, a hostile host could send many
+    # integers whose hashes collide.
+    if isinstance(value, int):
+        return type(value).__name__, hex(value)
+    try:
+        hash(value)
+    except TypeError:
+        return repr(value)
+    return type(value).__name__, value

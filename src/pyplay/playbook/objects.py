@@ -6,11 +6,12 @@ In this module, `kind` is one of "play", "role", "block", "task" and "handler".
 from __future__ import annotations
 
 import re
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
-from pyplay.playbook import keywords
-from pyplay.playbook.defaults import check_defaults
+from pyplay.playbook import builtin, keywords
 from pyplay.playbook.fields import describe, read_field
 from pyplay.playbook.workspace import is_template
 from pyplay.source.shapes import is_list, is_map
@@ -21,7 +22,7 @@ with late_modules("pyplay.source.diagnostic_text"):
     from pyplay.source import diagnostic_text
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Iterable
 
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.context import Context
@@ -32,6 +33,8 @@ _DEPENDS_ON = "pyplay_depends_on"
 _NESTED_TYPES = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
 _SCALAR_TYPES = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
 KINDS = ("play", "block", "task", "handler", "role")
+
+GROUP_PREFIX = "group/"
 
 
 def read_keywords(
@@ -205,3 +208,39 @@ def as_items(
                 length=len(item) if isinstance(item, str) and "\n" not in item else 0,
             )  # fmt: skip
     return mappings
+
+
+def check_defaults(workspace: Workspace, levels: Iterable[Any], context: Context) -> None:
+    """Record an error for each name in `module_defaults` that is neither a module nor a group of modules.
+
+    ansible-core demands that, too. `levels` holds the mappings in the keyword's value. A role that is parsed later may
+    supply a module, so an unknown name is looked up again when loading ends.
+    """
+    for level in levels:
+        if is_map(level):
+            for key in level:
+                _check_defaults_key(workspace, level, key, context)
+
+
+def _check_defaults_key(
+    workspace: Workspace, level: dict[Any, Any], key: Any, context: Context, *, at_end: bool = False
+) -> None:
+    name = str(key)
+    if "{{" in name or builtin.is_builtin(name):
+        return
+    role = context.role
+    roles = [member.path for member in (role, *role.parents)] if role is not None else []
+    collections = context.fields.get("collections", ())
+    try:
+        if name.startswith(GROUP_PREFIX):
+            workspace.services.check_group(name.removeprefix(GROUP_PREFIX))
+        else:
+            workspace.services.route_module(name, collections, roles)
+    except PlaybookError as error:
+        if not at_end and error.diagnostics[0].code == "unknown-module":
+            workspace.defer_check(partial(_check_defaults_key, workspace, level, key, context, at_end=True))
+            return
+        origins = level.key_origins if isinstance(level, SourceMap) else {}
+        for diagnostic in error.diagnostics:
+            origin = origins.get(key) or origin_of(level)
+            workspace.error(diagnostic.code, diagnostic.message, origin, length=len(name), hint=diagnostic.help)

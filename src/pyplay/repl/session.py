@@ -20,7 +20,7 @@ from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.walk import tasks_of
 from pyplay.report.shown import printable
 from pyplay.run import adhoc
-from pyplay.run.adhoc_errors import locating_errors
+from pyplay.run.adhoc import locating_errors
 from pyplay.run.remembering import remembered
 from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import replace

@@ -158,12 +158,12 @@ class ReporterFactory:
         return TreeReporter(self.output, self.settings.tree_directory, self.warn)
 
     def _timer(self) -> Reporter:
-        from pyplay.report.reporters.timer import TimerReporter  # noqa: PLC0415
+        from pyplay.report.reporters.timing import TimerReporter  # noqa: PLC0415
 
         return TimerReporter(self.output)
 
     def _profile_tasks(self) -> Reporter:
-        from pyplay.report.reporters.profile_tasks import ProfileOptions, ProfileTasksReporter  # noqa: PLC0415
+        from pyplay.report.reporters.timing import ProfileOptions, ProfileTasksReporter  # noqa: PLC0415
 
         settings = self.settings
         limit = settings.profile_tasks_output_limit
@@ -176,7 +176,7 @@ class ReporterFactory:
         return ProfileTasksReporter(self.output, options)
 
     def _profile_roles(self) -> Reporter:
-        from pyplay.report.reporters.profile_roles import ProfileRolesReporter  # noqa: PLC0415
+        from pyplay.report.reporters.timing import ProfileRolesReporter  # noqa: PLC0415
 
         return ProfileRolesReporter(self.output, summary_only=self.settings.profile_roles_summary_only)
 

@@ -1,4 +1,4 @@
-"""Helpers that format the host, loop item and values in a result's output line."""
+"""The parts of output lines: a result's host, loop item and values, a task's arguments, and meta actions."""
 
 from __future__ import annotations
 
@@ -7,10 +7,25 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract.events import CENSORED_ITEM
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.contract.events import TaskStart
     from pyplay.contract.messages import ItemResult, TaskResult
     from pyplay.source.shapes import ResultView
+
+_META_MESSAGES: Mapping[str, str] = {
+    "clear_facts": "facts cleared",
+    "clear_host_errors": "cleared host errors",
+    "end_batch": "ending batch",
+    "end_host": "ending play for {host}",
+    "end_play": "ending play",
+    "end_role": "ending role for {host}",
+    "flush_handlers": "triggered running handlers for {host}",
+    "noop": "noop",
+    "refresh_inventory": "inventory successfully refreshed",
+    "reset_connection": "reset connection",
+}
+"""The message of each meta action. Source: observed with ansible-core 2.21 at -vv."""
 
 
 def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str]) -> str:
@@ -47,3 +62,13 @@ def without_item(result: ResultView) -> dict[str, Any]:
 def has_failed_items(result: ResultView) -> bool:
     """Whether an item of a loop's result failed."""
     return any(item.get("failed") for item in result.get("results") or ())
+
+
+def arguments_text(task: TaskStart) -> str:
+    """Return the task's arguments as they are written in the playbook, or "" if the task has `no_log`."""
+    return "" if task.private else ", ".join(f"{name}={value}" for name, value in task.args.items())
+
+
+def meta_lines(action: str, hosts: Sequence[str]) -> list[str]:
+    """Return the output lines of the meta `action`: one per host, or a single line if `hosts` is empty."""
+    return [f"META: {_META_MESSAGES[action].format(host=host)}" for host in hosts or ("",)]

@@ -5,6 +5,7 @@ The keys match those of Ansible's callbacks `json` and `jsonl`, so that existing
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 from pyplay.report.places import line_of
@@ -133,3 +134,8 @@ def _custom_records(custom: Mapping[str, Any], *, shown: bool) -> dict[str, Any]
         return {"custom_stats": {}, "global_custom_stats": {}}
     per_host = {host: values for host, values in custom.items() if host != "_run"}
     return {"custom_stats": per_host, "global_custom_stats": custom.get("_run", {})}
+
+
+def utc_text(time: float) -> str:
+    """Return seconds since the epoch as `2026-01-31T12:00:00.000000Z`."""
+    return datetime.fromtimestamp(time, UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")

@@ -1,17 +1,21 @@
-"""Generate and run the play of an ad-hoc command."""
+"""Generate and run the play of an ad-hoc command.
+
+The user never sees that play, so its errors are made to point into the text of `-a`.
+"""
 
 from __future__ import annotations
 
 import json
+import re
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
 from pyplay.inventory.patterns import select
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.names import ReporterChoice, select_reporters
 from pyplay.report.reporters.tree import TreeReporter
-from pyplay.run.adhoc_errors import ARGUMENTS, locate_in_arguments, locating_errors
 from pyplay.run.runs import run_playbooks
 from pyplay.source.prefixes import short_name
 from pyplay.source.splitter import parse_kv
@@ -20,7 +24,7 @@ from pyplay.source.yaml import load_text
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Generator
 
     from pyplay.config.settings import Settings
     from pyplay.run.console import Console
@@ -29,6 +33,8 @@ if TYPE_CHECKING:
     from pyplay.tasks.task_run import RunMode
 
 REFUSED_MODULES = frozenset({"import_playbook"})
+
+ARGUMENTS = "<-a>"
 
 
 def reporters(settings: Settings, *, one_line: bool) -> ReporterChoice:
@@ -138,3 +144,37 @@ def _is_json(arguments: str) -> bool:
     except ValueError:
         return False
     return True
+
+
+@contextmanager
+def locating_errors(arguments: str, place: str = ARGUMENTS) -> Generator[None]:
+    """Within the block, relocate any PlaybookError about the generated play to `arguments`, which is called `place`."""
+    try:
+        yield
+    except PlaybookError as error:
+        raise PlaybookError(locate_in_arguments(each, arguments, place) for each in error.diagnostics) from error
+
+
+def locate_in_arguments(diagnostic: Diagnostic, arguments: str, place: str = ARGUMENTS) -> Diagnostic:
+    """Return `diagnostic` with a location in `arguments`, the text of `-a`.
+
+    A diagnostic that already points into that text keeps its position. Otherwise, it is pointed at the argument that it
+    concerns, or at the start of the text if that argument is not found. If `arguments` is empty, the location is
+    removed.
+    """
+    origin = diagnostic.origin
+    if origin is None or origin.path not in (AD_HOC, ARGUMENTS):
+        return diagnostic
+    if not arguments:
+        return replace(diagnostic, origin=None)
+    if origin.path == ARGUMENTS and origin.line:
+        line, column, length = origin.line, origin.column, diagnostic.length
+    else:
+        match = (
+            re.search(rf"(?<![\w.]){re.escape(diagnostic.key)}(?=['\"]?\s*[=:])", arguments) if diagnostic.key else None
+        )
+        start, length = (match.start(), len(diagnostic.key)) if match else (0, 0)
+        line = arguments.count("\n", 0, start) + 1
+        column = start - arguments.rfind("\n", 0, start)
+    source = arguments.split("\n")[line - 1]
+    return replace(diagnostic, origin=Origin(place, line, column), length=length, source=source)

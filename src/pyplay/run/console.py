@@ -5,11 +5,10 @@ from __future__ import annotations
 import os
 import sys
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TextIO
 
 from pyplay.diagnostics.errors import AuthorError, PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.run.watched import is_watched
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
@@ -27,6 +26,14 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
     from pyplay.run.run_log import RunLog
     from pyplay.templating.secrets import SecretTexts
+
+_CI_VARIABLES = frozenset({
+    "CI", "CONTINUOUS_INTEGRATION", "BUILD_ID", "BUILD_NUMBER", "GITHUB_ACTIONS", "GITLAB_CI", "JENKINS_URL",
+    "TF_BUILD", "TEAMCITY_VERSION", "BUILDKITE", "CIRCLECI", "TRAVIS", "DRONE", "BITBUCKET_BUILD_NUMBER",
+    "CODEBUILD_BUILD_ID", "AWX_ISOLATED_DATA_DIR", "RUNNER_OMIT_EVENTS", "RUNNER_ONLY_FAILED_EVENTS",
+    "ANSIBLE_RUNNER_VERSION",
+})  # fmt: skip
+"""Environment variables of programs that provide a terminal but record its output: CI services, ansible-runner."""
 
 
 class Console:
@@ -312,7 +319,7 @@ class Console:
     def terminal(self) -> Terminal:
         """The terminal for prompts, which removes the live view before it asks."""
         from pyplay.contract.terminal import ControllerTerminal  # noqa: PLC0415
-        from pyplay.run.terminal import QuietTerminal  # noqa: PLC0415  # listings ask nothing
+        from pyplay.report.live.screen import QuietTerminal  # noqa: PLC0415  # listings ask nothing
 
         screen = self.screen
         return ControllerTerminal(use_stderr=self.is_for_programs) if screen is None else QuietTerminal(screen)
@@ -377,3 +384,10 @@ def write_err(text: str) -> None:
     """Write to standard error, after everything that was written to standard output."""
     sys.stdout.flush()
     sys.stderr.write(text)
+
+
+def is_watched(stream: TextIO, progress: str) -> bool:
+    """Whether `stream` is a capable terminal that a person is watching. `progress` is the setting of that name."""
+    if progress == "never" or not stream.isatty() or os.environ.get("TERM", "dumb") == "dumb":
+        return False
+    return progress == "always" or _CI_VARIABLES.isdisjoint(os.environ)

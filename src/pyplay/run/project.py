@@ -21,8 +21,8 @@ from pyplay.inventory.patterns import select
 from pyplay.playbook.loader import PlaybookLoader
 from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.loader_services import InstalledServices
+from pyplay.run.passwords import vault_secrets
 from pyplay.run.run_options import run_options
-from pyplay.run.vault_secrets import vault_secrets
 from pyplay.source import inputs, limits
 from pyplay.source.booleans import read_boolean
 from pyplay.source.ownership import is_world_writable, other_owner

@@ -6,7 +6,7 @@ import pytest
 
 from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
-from pyplay.report.reporters.timer import TimerReporter
+from pyplay.report.reporters.timing import TimerReporter
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.engine.freeze import hashable_key
+from pyplay.engine.includes import hashable_key
 from pyplay.templating.filters.plain import freeze
 
 

@@ -14,8 +14,8 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.config.settings import load_settings
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.run.passwords import ask_hidden, vault_secrets
 from pyplay.run.request import RunRequest
-from pyplay.run.vault_secrets import ask_hidden, vault_secrets
 from pyplay.source import vault_files as files
 from pyplay.source.diagnostic_text import render_text
 from pyplay.source.vault import VaultSecret, VaultSecrets, encrypt

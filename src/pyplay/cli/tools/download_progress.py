@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from pyplay.cli.options import running_program
 from pyplay.content.network.watcher import DownloadReporter
 from pyplay.report.live.rows import Row, format_duration, format_transfer
-from pyplay.run.watched import is_watched
+from pyplay.run.console import is_watched
 
 if TYPE_CHECKING:
     from collections.abc import Callable

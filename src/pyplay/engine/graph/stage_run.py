@@ -20,15 +20,14 @@ from pyplay.engine.graph.skipped_tasks import report_skipped
 from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.engine.results import Results
 from pyplay.graph.build import Draft, build
-from pyplay.graph.meetings import HostBarriers
-from pyplay.graph.slots import PER_HOST, Job, SlotRequest, Slots
+from pyplay.graph.slots import PER_HOST, HostBarriers, Job, SlotRequest, Slots
 from pyplay.graph.walk import FINE, UNUSED, HostWalk, ReadyNode, Route
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from pyplay.engine.strategy.walk import BaseStrategy
+    from pyplay.engine.strategy.base import BaseStrategy
     from pyplay.graph.analysis import Analysis, HostGroup
     from pyplay.playbook.model import Task
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.interactive.debugger import DebuggerChoice
-from pyplay.engine.strategy.walk import BaseStrategy
+from pyplay.engine.strategy.base import BaseStrategy
 from pyplay.playbook.model import TaskKind
 
 if TYPE_CHECKING:

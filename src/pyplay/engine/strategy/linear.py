@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.interactive.debugger import DebuggerChoice
-from pyplay.engine.strategy.walk import BaseStrategy
+from pyplay.engine.strategy.base import BaseStrategy
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 
@@ -111,3 +111,9 @@ class Linear(BaseStrategy):
         if self.batch.failed_percentage > self.batch.renderer.number(raw, "max_fail_percentage"):
             self.context.reporter.no_hosts_remaining()
             self.batch.abort()
+
+
+class Debug(Linear):
+    """The debug strategy. It enters the debugger on failure, unless the task's `debugger` keyword says otherwise."""
+
+    debugger = "on_failed"

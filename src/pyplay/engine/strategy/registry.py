@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Protocol
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import nearest
-from pyplay.engine.strategy.linear import Linear
+from pyplay.engine.strategy.linear import Debug, Linear
 from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
 from pyplay.startup.late_modules import late_modules
 
-with late_modules("pyplay.engine.strategy.debug", "pyplay.engine.strategy.free", "pyplay.engine.strategy.graph"):
-    from pyplay.engine.strategy import debug, free, graph
+with late_modules("pyplay.engine.strategy.free", "pyplay.engine.strategy.graph"):
+    from pyplay.engine.strategy import free, graph
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -35,7 +35,7 @@ STRATEGIES: Mapping[str, Callable[[Batch], Strategy]] = {
     "free": lambda batch: free.Free(batch),  # noqa: PLW0108  # imported lazily
     "host_pinned": lambda batch: free.HostPinned(batch),  # noqa: PLW0108  # imported lazily
     "graph": lambda batch: graph.Graph(batch),  # noqa: PLW0108  # imported lazily
-    "debug": lambda batch: debug.Debug(batch),  # noqa: PLW0108  # imported lazily
+    "debug": Debug,
 }
 """The strategies by name, either bare or as `ansible.builtin.X`."""
 

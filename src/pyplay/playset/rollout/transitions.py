@@ -9,12 +9,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pyplay.playset.rollout.history import with_health, with_sync
 from pyplay.playset.rollout.state import (
     DRIFT_UNKNOWN,
     LEAVING,
     NEW_APPLICATION,
     NEW_REVISION,
+    Deployment,
     Health,
     Job,
     JobEnd,
@@ -29,6 +29,8 @@ if TYPE_CHECKING:
 
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
+
+MAX_HISTORY = 20
 
 
 def desire(rollout: Rollout, playset: Playset, applications: Iterable[Application], now: float) -> Rollout:
@@ -234,3 +236,26 @@ def _after_health_check(member: Member, playset: Playset, outcome: JobEnd, now: 
     stalled = outcome.final or now >= (member.synced_at or 0) + playset.progress_deadline
     health = outcome.health if stalled or outcome.health is Health.UNKNOWN else Health.PROGRESSING
     return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=health, stalled=stalled)
+
+
+def with_sync(member: Member, now: float) -> Member:
+    """Return `member` with the sync that has just ended in its history.
+
+    Repeated syncs of one revision share an entry, so that retries do not push older revisions out.
+    """
+    if member.live is None:
+        return member
+    is_rollback = member.is_rolled_back and member.is_current and member.was_reverted
+    entry = Deployment(member.live.revision, member.live.commit, now, member.health, member.reason, is_rollback)
+    earlier = member.history
+    if earlier and (earlier[-1].revision, earlier[-1].rollback) == (entry.revision, entry.rollback):
+        earlier, entry = earlier[:-1], replace(entry, syncs=earlier[-1].syncs + 1)
+    return replace(member, history=(*earlier, entry)[-MAX_HISTORY:])
+
+
+def with_health(member: Member) -> Member:
+    """Return `member` with the result of its health check in the last entry of its history."""
+    if not member.history or member.history[-1].health is member.health:
+        return member
+    *earlier, last = member.history
+    return replace(member, history=(*earlier, replace(last, health=member.health, reason=member.reason)))

@@ -22,8 +22,8 @@ from pyplay.ledger.projects import has_resources
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.playset.application import Application
 from pyplay.playset.errors import PlaysetError, summary
-from pyplay.playset.rollout.history import with_sync
 from pyplay.playset.rollout.state import Deployment, Health, Job, Member, Override, Phase, Rollout
+from pyplay.playset.rollout.transitions import with_sync
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection

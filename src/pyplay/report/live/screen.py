@@ -20,6 +20,7 @@ from contextlib import suppress
 from functools import cache
 from typing import TYPE_CHECKING, TextIO
 
+from pyplay.contract.terminal import ControllerTerminal
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
@@ -133,3 +134,26 @@ def screen_of(stream: TextIO, *, coloured: bool) -> Screen:
     if threading.current_thread() is threading.main_thread() and signal.getsignal(signal.SIGTSTP) == signal.SIG_DFL:
         signal.signal(signal.SIGTSTP, screen.suspend)
     return screen
+
+
+class QuietTerminal(ControllerTerminal):
+    """The controller's terminal. It removes the live view before it prompts or prints."""
+
+    def __init__(self, screen: Screen) -> None:
+        super().__init__()
+        self._screen = screen
+
+    def show(self, text: str) -> None:
+        """Show a line."""
+        self._screen.close()
+        super().show(text)
+
+    def ask(self, text: str, *, echo: bool) -> str | None:
+        """Show `text` and return the line typed."""
+        self._screen.close()
+        return super().ask(text, echo=echo)
+
+    def pause(self, text: str, *, echo: bool, seconds: float | None) -> str | None:
+        """Show `text` and return the line typed within `seconds`."""
+        self._screen.close()
+        return super().pause(text, echo=echo, seconds=seconds)

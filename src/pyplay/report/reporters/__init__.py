@@ -1,1 +1,1 @@
-"""The built-in reporters, one per file. `report.assembly` creates them by name."""
+"""The built-in reporters. `report.assembly` creates them by name."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.clock import utc_text
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
     LoopLabels,
@@ -13,6 +12,7 @@ from pyplay.report.records import (
     recap_records,
     result_record,
     task_record,
+    utc_text,
 )
 from pyplay.report.reporters.quiet import QuietReporter
 

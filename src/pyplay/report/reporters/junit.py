@@ -10,10 +10,10 @@ from xml.sax.saxutils import escape, quoteattr
 from pyplay.contract.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
-from pyplay.report.arguments import arguments_text
 from pyplay.report.atomic_files import write_atomically
 from pyplay.report.dump import dump
 from pyplay.report.failures import failure_reason
+from pyplay.report.lines import arguments_text
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censor, clean, printable
 from pyplay.startup.dataclass import dataclass

@@ -20,11 +20,16 @@ from pyplay.contract.events import (
 )
 from pyplay.contract.messages import ItemResult, JobState
 from pyplay.diagnostics.model import PLUGIN_MESSAGE
-from pyplay.report.arguments import arguments_text
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.failures import FailureFormatter
-from pyplay.report.lines import has_failed_items, host_and_delegate, item_label, without_item
-from pyplay.report.meta_lines import meta_lines
+from pyplay.report.lines import (
+    arguments_text,
+    has_failed_items,
+    host_and_delegate,
+    item_label,
+    meta_lines,
+    without_item,
+)
 from pyplay.report.output import format_banner
 from pyplay.report.places import line_of
 from pyplay.report.recap import custom_lines, interrupted_line, recap_line
