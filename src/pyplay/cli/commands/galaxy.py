@@ -17,26 +17,21 @@ import yaml
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_options import current_environment, print_line, print_warning
+from pyplay.cli.tools.install_options import current_environment, operations_of, print_line, print_warning
 from pyplay.content import installed
 from pyplay.content.collections import CollectionSelector
-from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.errors import ContentError
-from pyplay.content.install import Installer
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import ContentKind, Requirement
 from pyplay.content.ownership import check_download_list
 from pyplay.content.pack import pack_collection
 from pyplay.content.requirements import parse_collection, parse_role, read_requirements, validate_requirement
-from pyplay.content.signatures import SignatureOptions, verify_signatures
 from pyplay.content.skeleton import ROLE_TYPES, new_collection, new_role
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.content.environment import InstallEnvironment
     from pyplay.content.lock import LockEntry
 
 _SERVER = (
@@ -83,6 +78,9 @@ _ROLE_TYPE = o.option(
     "--type", "role_type", type=click.Choice(list(ROLE_TYPES)), default="default", help="The kind of role."
 )
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
+_KEEP_SCM = o.option("-g", "--keep-scm-meta", is_flag=True, help="Not supported: git metadata is never installed.")
+_INSTALL_ROLES = ((_ROLES_PATH, _ROLE_FILE, _KEEP_SCM), _SERVER, _DEPENDENCIES, o.COMMON, (_NAMES,))
+
 _UNSUPPORTED: dict[str, dict[str, str]] = {
     "collection": {"publish": "upload the archive with ansible-core's own ansible-galaxy"},
     "role": dict.fromkeys(
@@ -139,11 +137,7 @@ def role(**_flags: Any) -> None:
 
 
 @command.command("install", hidden=True)
-@_ROLES_PATH
-@_ROLE_FILE
-@o.option("-g", "--keep-scm-meta", is_flag=True, help="Not supported: git metadata is never installed.")
-@o.shared(_SERVER, _DEPENDENCIES, o.COMMON)
-@_NAMES
+@o.shared(*_INSTALL_ROLES)
 def install_both(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles and, unless -p is given, the collections in the same requirements file."""
     requirements = _read_requirements(names, flags["requirements"], ContentKind.ROLE)
@@ -156,11 +150,7 @@ def install_both(names: tuple[str, ...], **flags: Any) -> int:
 
 
 @role.command("install")
-@_ROLES_PATH
-@_ROLE_FILE
-@o.option("-g", "--keep-scm-meta", is_flag=True, help="Not supported: git metadata is never installed.")
-@o.shared(_SERVER, _DEPENDENCIES, o.COMMON)
-@_NAMES
+@o.shared(*_INSTALL_ROLES)
 def install_roles(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles."""
     requirements = _read_requirements(names, flags["requirements"], ContentKind.ROLE)
@@ -201,15 +191,8 @@ def _read_requirements(names: tuple[str, ...], file: str | None, kind: ContentKi
 def _install(requirements: Sequence[Requirement], flags: Mapping[str, Any]) -> int:
     if flags.get("keep_scm_meta"):
         raise click.UsageError("git metadata is never installed: clone the role's repository if you need it")
-    environment = _environment(flags)
-    force = flags["force"] or flags["force_with_deps"]
-    installer = Installer(
-        _fetch_context(environment, flags, force=force),
-        environment.collections(flags["path"])[0],
-        environment.roles(flags["path"])[0],
-        search=environment.collections() if not flags["path"] else [],
-        on_installed=_report_installed,
-    )
+    operations = operations_of(flags)
+    installer = operations.installer(operations.context(), flags["path"], _report_installed)
     if not flags["ignore_errors"]:
         installer.install(requirements, {})
         return 0
@@ -230,34 +213,6 @@ def _report_installed(locked: LockEntry, target: Path) -> None:
         print_line(f"- {locked.name} ({locked.version}) was installed successfully")
 
 
-def _environment(flags: Mapping[str, Any]) -> InstallEnvironment:
-    return current_environment(
-        timeout=flags.get("timeout"), insecure=bool(flags.get("ignore_certs")), token=flags.get("token") or ""
-    )
-
-
-def _signature_options(environment: InstallEnvironment, flags: Mapping[str, Any]) -> SignatureOptions:
-    keys = environment.signature_options(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
-    return replace(
-        keys, required=flags.get("required") or keys.required,
-        ignored=frozenset(flags.get("ignored") or keys.ignored),
-    )  # fmt: skip
-
-
-def _fetch_context(environment: InstallEnvironment, flags: Mapping[str, Any], *, force: bool = False) -> FetchContext:
-    offline = flags.get("offline", False)
-    options = InstallOptions(
-        force=force, upgrade=flags.get("upgrade", False), dependencies=not flags.get("no_deps", False),
-        pre=flags.get("pre", False), offline=offline, keys=_signature_options(environment, flags),
-    )  # fmt: skip
-    return FetchContext(
-        environment.sources(flags.get("server"), offline=offline, print_line=print_line),
-        environment.web(),
-        options,
-        make_download_reporter(print_line, environment.settings),
-    )
-
-
 @collection.command("download")
 @o.option("-p", "--download-path", "path", metavar="DIR", default="./collections", help="Directory for the archives.")
 @_REQUIREMENTS
@@ -272,7 +227,7 @@ def download(names: tuple[str, ...], **flags: Any) -> int:
     check_download_list(target / "requirements.yml")
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        selector = CollectionSelector(_fetch_context(_environment(flags), flags), Path(scratch), {}, {})
+        selector = CollectionSelector(operations_of(flags).context(), Path(scratch), {}, {})
         lines: list[dict[str, str]] = []
         for staged in selector.choose(requirements)[0]:
             locked = staged.locked
@@ -385,10 +340,10 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
 def verify(names: tuple[str, ...], **flags: Any) -> int:
     """Verify collections against their own checksums and against their server."""
     requirements = _read_collections(names, flags)
-    environment, code = _environment(flags), 0
+    operations, code = operations_of({**flags, "no_deps": True}), 0
     for requirement in requirements:
         try:
-            problems = _find_problems(requirement, environment, flags)
+            problems = operations.compare_with_origin(requirement, flags["path"])
         except ContentError as error:
             if not flags["ignore_errors"]:
                 raise
@@ -399,22 +354,6 @@ def verify(names: tuple[str, ...], **flags: Any) -> int:
             print_line(f"Successfully verified that checksums for '{requirement.shown}' match its manifest.")
         code = 1 if problems and not flags["ignore_errors"] else code
     return code
-
-
-def _find_problems(requirement: Requirement, environment: InstallEnvironment, flags: Mapping[str, Any]) -> list[str]:
-    installed_copy = installed.find(requirement.name, ContentKind.COLLECTION, environment.collections(flags["path"]))
-    problems = installed.verify(installed_copy)
-    if problems:
-        return problems
-    if flags["offline"]:
-        keys, web = _signature_options(environment, flags), environment.web()
-        verify_signatures(requirement.name, installed_copy.path, requirement.signatures, (), keys=keys, web=web)
-        return []
-    with tempfile.TemporaryDirectory() as scratch:
-        selector = CollectionSelector(_fetch_context(environment, {**flags, "no_deps": True}), Path(scratch), {}, {})
-        exact = replace(requirement, version=f"=={installed_copy.version}")
-        served = selector.choose([exact])[0][0]
-        return installed.differences(installed_copy, served.directory)
 
 
 @collection.command("build")

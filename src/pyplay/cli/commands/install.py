@@ -12,14 +12,18 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_options import LOCK_OPTIONS, current_environment, print_error, print_line, read_sets
+from pyplay.cli.tools.install_options import (
+    LOCK_OPTIONS,
+    current_environment,
+    operations_of,
+    print_error,
+    print_line,
+    read_sets,
+)
 from pyplay.content import installed
 from pyplay.content.context import FetchContext, InstallOptions
-from pyplay.content.install import Installer
-from pyplay.content.lock import INSTALLED, LockEntry, write_lock
+from pyplay.content.lock import INSTALLED, LockEntry
 from pyplay.content.metadata import read_collection
-from pyplay.content.mirror.provider_lock import ProviderLock
 from pyplay.content.names import ContentKind
 from pyplay.content.network.watcher import DownloadReporter
 from pyplay.content.outdated import Update, UpdateFinder, provider_updates
@@ -79,51 +83,8 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
     parse = parse_role if flags["role"] else parse_collection
     sets = read_sets(flags, names if flags["requirements"] else ())
     for wanted in sets or [RequirementSet([validate_requirement(parse(name, Path())) for name in names])]:
-        _install(wanted, flags)
+        operations_of(flags).install(wanted, flags["path"])
     return 0
-
-
-def _install(wanted: RequirementSet, flags: Mapping[str, Any]) -> None:
-    environment, strict = current_environment(), flags["frozen"] or flags["locked"]
-    providers, path, lock = wanted.providers, wanted.path, wanted.lock
-    options = InstallOptions(
-        force=flags["force"],
-        upgrade=flags["upgrade"],
-        upgrade_only=wanted.upgrade_only,
-        dependencies=not flags["no_deps"],
-        pre=flags["pre"],
-        offline=flags["offline"],
-        frozen=flags["frozen"],
-        locked=flags["locked"],
-        shared_lock=bool(wanted.others),
-        keys=environment.signature_options(flags["keyring"], disabled=flags["disable_gpg_verify"]),
-    )
-    sources = environment.sources(flags["server"], offline=options.offline, print_line=print_line)
-    context = FetchContext(
-        sources,
-        environment.web(),
-        options,
-        make_download_reporter(print_line, environment.settings),
-        path.parent if path else None,
-    )
-    provider_lock = ProviderLock(lock.providers, upgrades=options.upgrades, shared=options.shared_lock)
-    locked_providers = lock.providers
-    if options.locked:
-        provider_lock.check_requirements(providers)
-    elif path and not strict:
-        locked_providers = provider_lock.updated(
-            providers, lambda requirement: environment.provider_mirror(requirement, context)
-        )
-    installer = Installer(
-        context,
-        environment.collections(flags["path"])[0],
-        environment.roles(flags["path"])[0],
-        search=environment.collections() if not flags["path"] else [],
-        on_installed=lambda locked, target: print_line(f"{locked.name} {locked.version} -> {target}"),
-    )
-    entries = installer.install(wanted.content, lock.content)
-    if path and not strict and write_lock(path, [*entries, *locked_providers]):
-        print_line(wanted.written_line)
 
 
 @command.command()

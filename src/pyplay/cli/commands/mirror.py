@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import gc
 import re
-import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
@@ -12,28 +11,25 @@ from urllib.parse import urlsplit
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_options import LOCK_OPTIONS, UPGRADE, current_environment, print_line, read_sets
-from pyplay.content.choice import select_content
-from pyplay.content.context import FetchContext, InstallOptions
+from pyplay.cli.tools.install_options import (
+    LOCK_OPTIONS,
+    UPGRADE,
+    operations_of,
+    print_line,
+    read_sets,
+)
 from pyplay.content.errors import ContentError
-from pyplay.content.lock import write_lock
-from pyplay.content.mirror.build import ProviderBuild
 from pyplay.content.mirror.content import ContentMirror
 from pyplay.content.mirror.layout import CONTENT, MirrorLayout, find_zips, verified_archives
 from pyplay.content.mirror.network import base_url
 from pyplay.content.mirror.nginx import DEFAULT_PREFIX, write_snippet
-from pyplay.content.mirror.provider_lock import ProviderLock
 from pyplay.content.mirror.serve import MirrorHttpServer, make_tls_context
-from pyplay.content.names import ContentKind
-from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.content.mirror.address import ProviderAddress
-    from pyplay.content.requirement_sets import RequirementSet
 
 _BASE_URL = re.compile(r"https://[^/]+[A-Za-z0-9._~/-]*")
 _REQUIREMENTS_HELP = "A file with roles, collections and providers, or a .terraform.lock.hcl; repeatable."
@@ -94,7 +90,7 @@ def build(directory: str, names: tuple[str, ...], **flags: Any) -> int:
     if flags["from_"]:
         MirrorLayout(root).publish(find_zips(_existing_directory(flags["from_"]), flags["as_"]), print_line)
     for wanted in sets:
-        _publish(content, wanted, flags)
+        operations_of(flags).publish(wanted, content)
     url = base_url(content.base_url) if content.base_url else f"https://HOST{DEFAULT_PREFIX}"
     print_line(f"\nTerraform, pyplay: network_mirror {url}")
     if content.indexes():
@@ -103,44 +99,6 @@ def build(directory: str, names: tuple[str, ...], **flags: Any) -> int:
         )
     print_line(f'nginx:             include "{write_snippet(root, urlsplit(url).path)}";')
     return 0
-
-
-def _publish(content: ContentMirror, wanted: RequirementSet, flags: Mapping[str, Any]) -> None:
-    environment, lock_file, lock = current_environment(), wanted.path, wanted.lock
-    requirements, providers = wanted.content, wanted.providers
-    options = InstallOptions(
-        upgrade=flags["upgrade"],
-        upgrade_only=wanted.upgrade_only,
-        dependencies=not flags["no_deps"],
-        pre=flags["pre"],
-        frozen=flags["frozen"],
-        locked=flags["locked"],
-        shared_lock=bool(wanted.others),
-        keys=environment.signature_options(None, disabled=False),
-    )
-    provider_lock = ProviderLock(lock.providers, upgrades=options.upgrades, shared=options.shared_lock)
-    if options.frozen or options.locked:
-        provider_lock.check_requirements(providers)
-    elif (lock.content or lock.providers) and not options.upgrade:
-        print_line(f"using the versions in {lock_file}; add --upgrade for the newest")
-    provider_build = ProviderBuild(
-        MirrorLayout(content.root),
-        environment.provider_source,
-        make_download_reporter(print_line, environment.settings),
-        provider_lock,
-    )
-    provider_build.publish(providers, frozen=options.frozen)
-    if requirements or lock.content:
-        sources = environment.sources(flags["server"], offline=False, print_line=print_line, building=content)
-        context = FetchContext(
-            sources,
-            environment.web(),
-            options,
-            make_download_reporter(print_line, environment.settings),
-            lock_file.parent if lock_file else None,
-            content,
-        )
-        content.publish(requirements, lock.content, context)
 
 
 @command.command("lock")
@@ -153,25 +111,8 @@ def lock_(mirror: str, names: tuple[str, ...], **flags: Any) -> int:
     """Write pyplay.lock for all platforms, and install nothing. MIRROR is a directory or URL."""
     for wanted in read_sets(flags, names):
         if wanted.path:
-            _write_lock(mirror, wanted, wanted.path, upgrade=flags["upgrade"])
+            operations_of(flags).lock(wanted, wanted.path, mirror)
     return 0
-
-
-def _write_lock(mirror: str, wanted: RequirementSet, path: Path, *, upgrade: bool) -> None:
-    environment, lock, shared = current_environment(), wanted.lock, bool(wanted.others)
-    server = environment.mirror(mirror)
-    keys = environment.signature_options(None, disabled=False)
-    options = InstallOptions(upgrade=upgrade, upgrade_only=wanted.upgrade_only, shared_lock=shared, keys=keys)
-    provider_lock = ProviderLock(lock.providers, upgrades=options.upgrades, shared=shared)
-    locked_providers = provider_lock.updated(wanted.providers, lambda _: server.providers, refresh=True)
-    sources = Sources([ConfiguredSource(server)], make_server=environment.server, offline=False, print_line=print_line)
-    context = FetchContext(
-        sources, environment.web(), options, make_download_reporter(print_line, environment.settings), path.parent
-    )
-    with tempfile.TemporaryDirectory() as scratch:
-        scratches = dict.fromkeys(ContentKind, Path(scratch))
-        entries = select_content(context, wanted.content, lock.content, scratches).entries
-    print_line(wanted.written_line if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
 
 
 @command.command()

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
+from pyplay.cli.tools.download_progress import make_download_reporter
+from pyplay.content.context import InstallOptions
 from pyplay.content.environment import InstallEnvironment
+from pyplay.content.operations import Operations
 from pyplay.content.requirement_sets import RequirementSet, read_requirement_sets
 from pyplay.source.diagnostic_text import escape, render_text
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -69,6 +74,28 @@ def print_warning(warning: Diagnostic) -> None:
     click.echo(render_text(warning), err=True)
 
 
-def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:
-    """Return the InstallEnvironment, which explains the arguments, for this process's environment and directory."""
+def current_environment(flags: Mapping[str, Any] | None = None) -> InstallEnvironment:
+    """Return the environment of this process, with the options in `flags` that concern servers."""
+    get = (flags or {}).get
+    timeout, insecure, token = get("timeout"), bool(get("ignore_certs")), get("token") or ""
     return InstallEnvironment(os.environ, str(Path.cwd()), print_error, timeout=timeout, insecure=insecure, token=token)
+
+
+def operations_of(flags: Mapping[str, Any]) -> Operations:
+    """Return the operations with a command's options. An option that the command lacks has its default."""
+    environment, get = current_environment(flags), flags.get
+    keys = environment.signature_options(get("keyring"), disabled=bool(get("disable_gpg_verify")))
+    options = InstallOptions(
+        force=bool(get("force") or get("force_with_deps")),
+        upgrade=bool(get("upgrade")),
+        dependencies=not get("no_deps"),
+        pre=bool(get("pre")),
+        offline=bool(get("offline")),
+        frozen=bool(get("frozen")),
+        locked=bool(get("locked")),
+        keys=replace(
+            keys, required=get("required") or keys.required, ignored=frozenset(get("ignored") or keys.ignored)
+        ),
+    )
+    new_reporter = partial(make_download_reporter, print_line, environment.settings)
+    return Operations(environment, options, get("server"), print_line, new_reporter)
