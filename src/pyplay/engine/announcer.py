@@ -133,9 +133,7 @@ class Announcer:
 
     def host_ended(self, result: TaskResult, *, action: str) -> None:
         """Announce the result of a task on a host."""
-        if result.private:
-            result = redact_task_result(result)
-        event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=result, action=action)
+        event = self._host_end(result, action)
         try:
             self._reporter.host_ended(event)
         except _BUGS as error:
@@ -144,9 +142,11 @@ class Announcer:
 
     def result_withheld(self, result: TaskResult, *, action: str) -> None:
         """Announce a result that is not shown, because an error ends the run in its place."""
+        self._reporter.result_withheld(self._host_end(result, action))
+
+    def _host_end(self, result: TaskResult, action: str) -> HostEnd:
         shown = redact_task_result(result) if result.private else result
-        event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=shown, action=action)
-        self._reporter.result_withheld(event)
+        return HostEnd(time=time(), subject=self._subject_of(result.task_id), result=shown, action=action)
 
     def _report_bug(self, error: Exception) -> None:
         """Warn that a result could not be shown. Only the first such bug is reported, since each saves a file."""
@@ -206,9 +206,7 @@ class Announcer:
     def include_resolved(self, result: TaskResult, *, action: str) -> None:
         """Announce that an include has been resolved for a host."""
         if self._detailed:
-            shown = redact_task_result(result) if result.private else result
-            event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=shown, action=action)
-            self._reporter.include_resolved(event)
+            self._reporter.include_resolved(self._host_end(result, action))
 
     def notified(self, task_id: int, host: str, handlers: Sequence[Task], withdrawn: Sequence[Task] = ()) -> None:
         """Announce that a task has notified `handlers`, in place of `withdrawn`."""

@@ -22,14 +22,16 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.diagnostics.model import Origin
-    from pyplay.engine.context import Loader
     from pyplay.engine.render import Renderer
+    from pyplay.playbook.loader import PlaybookLoader
     from pyplay.playbook.model import Play, Task
 
 _SUFFIXES = (".meta.yml", ".meta.yaml", ".meta.json", ".meta")
 
 
-def argspec_task(play: Play, renderer: Renderer, loader: Loader, read_file: Callable[[str], Any]) -> Task | None:
+def argspec_task(
+    play: Play, renderer: Renderer, loader: PlaybookLoader, read_file: Callable[[str], Any]
+) -> Task | None:
     """Return the task that validates the variables of the play's hosts, or None if validation is off.
 
     `read_file` loads a YAML file. Raises PlaybookError if the keyword has the wrong type or the specification is

@@ -1,6 +1,6 @@
 """`RunContext`, which holds the components of a run, and the interfaces that the engine needs from them.
 
-`cli` creates one context per run, and every part of the engine receives it as an argument.
+`run.runs` creates one context per run, and every part of the engine receives it as an argument.
 """
 
 from __future__ import annotations
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.record import Recorder
     from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Block, Play, Role, Task
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.playbook.loader import PlaybookLoader
+    from pyplay.playbook.model import Block, Play, Task
     from pyplay.templating.templar import Templar
 
 
@@ -44,67 +44,8 @@ class TemplarSource(Protocol):
         ...
 
 
-class Loader(Protocol):
-    """The playbook loader, which loads includes at run time."""
-
-    @property
-    def tasks(self) -> Mapping[int, Task]:
-        """All tasks that were read, by id."""
-        ...
-
-    def make_task(self, play: Play, action: str, args: ModuleOptions, **fields: Any) -> Task:
-        """Create a task that is not written in the playbook, such as fact gathering.
-
-        The task gets a new id and inherits the keywords of `play`. `fields` sets further attributes of the task.
-        """
-        ...
-
-    def find_tasks(self, path: str, parent: Task, *, handler: bool = False) -> str | None:
-        """Resolve `path` for the include task `parent`; return None if there is no such file."""
-        ...
-
-    def searched_tasks(self, path: str, parent: Task, *, handler: bool = False) -> list[str]:
-        """Return the locations searched for the file `path` of the include task `parent`, in order."""
-        ...
-
-    def load_tasks(
-        self,
-        path: str,
-        parent: Task,
-        *,
-        handler: bool = False,
-        params: Mapping[str, Any] | None = None,
-        apply: Mapping[str, Any] | None = None,
-        key: str = "",
-    ) -> list[Block]:
-        """Load the file `path` for the include task `parent`, and return its blocks.
-
-        `params` are the variables of the loop item. `key` identifies the loop item in the addresses of the loaded tasks
-        (see `playbook.addresses`).
-
-        Raises PlaybookError.
-        """
-        ...
-
-    def load_role(
-        self,
-        name: str,
-        parent: Task,
-        *,
-        handler: bool = False,
-        params: Mapping[str, Any] | None = None,
-        **options: Any,
-    ) -> tuple[Role, list[Block]]:
-        """Load the role `name` for the include task `parent`, and return it with its blocks.
-
-        `params` are the variables of the loop item.
-        Raises PlaybookError.
-        """
-        ...
-
-
 class Observer:
-    """Hooks that the engine calls during a run. `engine.planning` overrides them to make or apply a plan.
+    """Hooks that the engine calls during a run. `planning` overrides them to make or apply a plan.
 
     The default implementations do nothing, and do not affect the run.
     """
@@ -226,7 +167,7 @@ class RunContext:
     settings: Settings
     inventory: Inventory
     variables: TemplarSource
-    loader: Loader
+    loader: PlaybookLoader
     pool: Executor
     recorder: Recorder
     changes: InventoryChanges

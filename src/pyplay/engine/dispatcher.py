@@ -119,20 +119,12 @@ class Dispatcher:
 
     def _handle_lost_worker(self, lost: WorkerLost) -> None:
         """Process all buffered answers, then fail the hosts of the dead worker. Host order is no longer kept."""
-        buffered, self._host_order, self._buffered = (
-            [self._buffered.get(host, ()) for host in self._host_order],
-            OrderedDict(),
-            {},
-        )
+        buffered = [self._buffered.get(host, ()) for host in self._host_order]
+        self._host_order, self._buffered = OrderedDict(), {}
         for answers in buffered:
             for answer in answers:
                 self._process_answer(answer)
-        for host, task in self._lost_tasks(lost):
-            self._before_answer(task, host)
-            self._on_lost(task, lost, host)
-
-    def _lost_tasks(self, lost: WorkerLost) -> Iterator[tuple[str, Task]]:
         for host, _ in lost.hosts:
-            task = self.in_flight.pop(host, None)
-            if task is not None:
-                yield host, task
+            if (task := self.in_flight.pop(host, None)) is not None:
+                self._before_answer(task, host)
+                self._on_lost(task, lost, host)

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.config.settings import Settings
-    from pyplay.engine.context import Loader
+    from pyplay.playbook.loader import PlaybookLoader
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
 
@@ -18,7 +18,7 @@ NAME = "Gathering Facts"
 _OPTIONS = ("gather_subset", "gather_timeout", "fact_path")
 
 
-def gather_task(play: Play, settings: Settings, loader: Loader) -> Task:
+def gather_task(play: Play, settings: Settings, loader: PlaybookLoader) -> Task:
     """Return the task that gathers the facts of the play's hosts. It inherits the play's keywords.
 
     If the play has no tags, the task is tagged `always`, so that it runs regardless of --tags.

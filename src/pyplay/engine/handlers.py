@@ -67,7 +67,7 @@ class Handlers:
             for name in names:
                 named.setdefault(name, task)
             for topic in flattened(task.listen):
-                for name in _qualified_names(str(topic), task):
+                for name in qualified_names(str(topic), task):
                     listeners.setdefault((name, names[0] if names else task.name or task), task)
         self._names.update(named)
         for (topic, identity), task in listeners.items():
@@ -77,7 +77,7 @@ class Handlers:
         rendered = self._render_name(task.name, task) if task.name is not None else None
         if not isinstance(rendered, str):
             return []
-        return _qualified_names(rendered, task)
+        return qualified_names(rendered, task)
 
     def _render_name(self, raw: Any, task: Task) -> Any:
         try:
@@ -129,7 +129,7 @@ def _unusable_warning(raw: Any, error: AuthorError, origin: Origin | None) -> Di
     )
 
 
-def _qualified_names(name: str, task: Task) -> list[str]:
+def qualified_names(name: str, task: Task) -> list[str]:
     """Return the notifications that match `name`: the name itself, and `role : name` with both names of the role."""
     if task.role is None:
         return [name]

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
     from pyplay.engine.results import Results
     from pyplay.playbook.model import Role, Task
+    from pyplay.source.shapes import Variables
 
 ROLE_OPTIONS = (
     "tasks_from",
@@ -214,9 +215,7 @@ class Includes:
                 raise MissingIncludeError(error.diagnostics) from error
             raise
 
-    def _load_role_blocks(
-        self, task: Task, group: _IncludeGroup, params: Mapping[str, Any], *, handler: bool
-    ) -> list[Block]:
+    def _load_role_blocks(self, task: Task, group: _IncludeGroup, params: Variables, *, handler: bool) -> list[Block]:
         args = group.call.args
         name = str(args.get("name") or args.get("role") or args.get("_raw_params") or "")
         options = {key: args[key] for key in ROLE_OPTIONS if key in args}

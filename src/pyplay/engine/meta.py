@@ -24,67 +24,10 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
 
 
-def _noop(_batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    """Do nothing."""
-
-
-def _flush_handlers(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
-    batch.iterator.flush(hosts)
-
-
-def _refresh_inventory(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    with inputs.view().live():  # run inventory scripts and plugins again, even while a plan is applied
-        batch.context.changes.refresh(batch.context.reload_inventory())
-
-
-def _clear_facts(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.context.recorder.write_all(batch.hosts, "reset", {"facts": True})
-
-
-def _clear_host_errors(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.clear_errors()
-
-
-def _end_batch(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.end_early(list(batch.live))
-
-
-def _end_play(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.end_play()
-
-
-def _end_host(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
-    batch.end_early(hosts)
-    batch.context.failed_hosts.ended.update(hosts)
-
-
-def _end_role(batch: Batch, task: Task, hosts: Sequence[str]) -> None:
-    if task.role is None:
-        raise PlaybookError.of("end-role-outside", "meta end_role is not inside a role", task.origin)
-    batch.end_role(hosts, task.role)
-
-
-def _reset_connection(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
-    for host in hosts:
-        batch.context.pool.reset_connection(host)
-
-
-BATCH_ACTIONS: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
-    "refresh_inventory": _refresh_inventory,
-    "clear_facts": _clear_facts,
-    "clear_host_errors": _clear_host_errors,
-    "end_batch": _end_batch,
-    "end_play": _end_play,
-}
+BATCH_ACTIONS = ("refresh_inventory", "clear_facts", "clear_host_errors", "end_batch", "end_play")
 """Actions that run once for the whole batch. Their `when` is evaluated for the first host only."""
 
-HOST_ACTIONS: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
-    "noop": _noop,
-    "flush_handlers": _flush_handlers,
-    "end_host": _end_host,
-    "end_role": _end_role,
-    "reset_connection": _reset_connection,
-}
+HOST_ACTIONS = ("noop", "flush_handlers", "end_host", "end_role", "reset_connection")
 """Actions that run on each host for which `when` is true."""
 
 UNCONDITIONAL = frozenset(("noop", "refresh_inventory", "reset_connection"))
@@ -115,14 +58,44 @@ def run_meta(
         return
     if name in BATCH_ACTIONS:
         if name in UNCONDITIONAL or _filter_by_when(batch, results, task, hosts[:1], announce):
-            BATCH_ACTIONS[name](batch, task, hosts)
+            _act(name, batch, task, hosts)
             batch.context.reporter.meta_acted(name, (), task.id)
     else:
         chosen = hosts if name in UNCONDITIONAL else _filter_by_when(batch, results, task, hosts, announce)
         if chosen:
-            HOST_ACTIONS[name](batch, task, chosen)
+            _act(name, batch, task, chosen)
             if not task.implicit:
                 batch.context.reporter.meta_acted(name, chosen, task.id)
+
+
+def _act(name: str, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
+    context = batch.context
+    match name:
+        case "refresh_inventory":
+            with inputs.view().live():  # run inventory scripts and plugins again, even while a plan is applied
+                context.changes.refresh(context.reload_inventory())
+        case "clear_facts":
+            context.recorder.write_all(batch.hosts, "reset", {"facts": True})
+        case "clear_host_errors":
+            batch.clear_errors()
+        case "end_batch":
+            batch.end_early(list(batch.live))
+        case "end_play":
+            batch.end_play()
+        case "flush_handlers":
+            batch.iterator.flush(hosts)
+        case "end_host":
+            batch.end_early(hosts)
+            context.failed_hosts.ended.update(hosts)
+        case "end_role":
+            if task.role is None:
+                raise PlaybookError.of("end-role-outside", "meta end_role is not inside a role", task.origin)
+            batch.end_role(hosts, task.role)
+        case "reset_connection":
+            for host in hosts:
+                context.pool.reset_connection(host)
+        case _:  # noop
+            pass
 
 
 def _action_name(value: object, origin: Origin) -> str:

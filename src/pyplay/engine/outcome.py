@@ -31,7 +31,7 @@ def author_failure(task: Task, host: str, error: AuthorError) -> TaskResult:
     return TaskResult(host=host, task_id=task.id, result=result, failed=True, name=task.name or "")
 
 
-def skip(task: Task, host: str, *, name: str = "") -> TaskResult:
+def skip(task: Task, host: str) -> TaskResult:
     """Return the result for `task` when its conditions skip it on `host`."""
     result = {"changed": False, "skipped": True, "skip_reason": "Conditional result was False"}
-    return TaskResult(host=host, task_id=task.id, result=result, skipped=True, name=name or task.name or "")
+    return TaskResult(host=host, task_id=task.id, result=result, skipped=True, name=task.name or "")

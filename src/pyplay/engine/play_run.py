@@ -13,7 +13,7 @@ from pyplay.engine.batch import Batch
 from pyplay.engine.batches import batches, order_hosts
 from pyplay.engine.failed_hosts import without
 from pyplay.engine.handlers import Handlers
-from pyplay.engine.render import Renderer, flattened
+from pyplay.engine.render import Renderer, comma_joined, flattened
 from pyplay.engine.selection import force_handlers, select
 from pyplay.engine.strategy.registry import find_strategy
 from pyplay.engine.vars_files import VarsFiles
@@ -33,9 +33,10 @@ with late_modules("pyplay.engine.argspec", "pyplay.engine.interactive.prompts"):
     from pyplay.engine.interactive import prompts
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.engine.context import RunContext
+    from pyplay.engine.strategy.base import BaseStrategy
     from pyplay.playbook.model import Play, Task
 
 
@@ -187,12 +188,10 @@ class PlayRun:
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:
         """Return the names of the hosts that the play's pattern matches, in pattern order. Raises InventoryError."""
-        pattern = renderer.keyword(self.play.hosts, "hosts")
-        text = ",".join(map(str, flattened(pattern)))
+        text = comma_joined(renderer.keyword(self.play.hosts, "hosts"))
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None
-        names = select_names(context.inventory, text, limit=context.options.limit, on_warning=warn)
-        return list(names)
+        return list(select_names(context.inventory, text, limit=context.options.limit, on_warning=warn))
 
     def _prompt(self, renderer: Renderer) -> None:
         """Prompt for the vars_prompt variables that are not set on the command line."""
@@ -255,7 +254,7 @@ class PlayRun:
             self.context.pool.define([task])
             batch.iterator.insert(Block(tasks=[task]), dict.fromkeys(hosts, (0,)))
 
-    def _strategy(self, renderer: Renderer) -> Any:
+    def _strategy(self, renderer: Renderer) -> Callable[[Batch], BaseStrategy]:
         raw = self.play.strategy if self.play.strategy is not None else self.context.settings.strategy
         return find_strategy(
             str(renderer.keyword(raw, "strategy")),

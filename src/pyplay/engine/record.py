@@ -6,7 +6,7 @@ worker updates its own copy of the store.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
 from pyplay.source.name_facts import CHECKED
 from pyplay.variables.log import Delta
@@ -15,43 +15,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from pyplay.source.shapes import Variables
-
-
-class DeltaStore(Protocol):
-    """The controller's variable store."""
-
-    def apply(self, delta: Delta) -> None:
-        """Apply one change."""
-        ...
-
-    def facts(self, host: str) -> Variables:
-        """Return the facts of `host`."""
-        ...
-
-
-class DeltaLog(Protocol):
-    """The writing end of the log that workers read."""
-
-    @property
-    def position(self) -> int:
-        """The length of the log."""
-        ...
-
-    def append(self, delta: Delta) -> int:
-        """Write one change and return the length of the log after it."""
-        ...
-
-
-class FactKeeper(Protocol):
-    """The fact cache, which stores facts for later runs."""
-
-    def save(self, host: str, facts: Variables, /) -> None:
-        """Keep all facts of `host`."""
-        ...
-
-    def remove(self, host: str, /) -> None:
-        """Forget the facts of `host`."""
-        ...
+    from pyplay.variables.fact_cache import BoundedCache
+    from pyplay.variables.log import LogWriter
+    from pyplay.variables.store import Store
 
 
 class Recorder:
@@ -60,7 +26,7 @@ class Recorder:
     Facts are also passed to `keeper`, the fact cache, as they arrive.
     """
 
-    def __init__(self, store: DeltaStore, log: DeltaLog, keeper: FactKeeper | None = None) -> None:
+    def __init__(self, store: Store, log: LogWriter, keeper: BoundedCache | None = None) -> None:
         self._store, self._log, self._keeper = store, log, keeper
 
     @property

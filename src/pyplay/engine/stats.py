@@ -23,15 +23,7 @@ class _Counts:
     ignored: int = 0
 
     def frozen(self) -> HostStats:
-        return HostStats(
-            ok=self.ok,
-            changed=self.changed,
-            unreachable=self.unreachable,
-            failed=self.failed,
-            skipped=self.skipped,
-            rescued=self.rescued,
-            ignored=self.ignored,
-        )
+        return HostStats(**{name: getattr(self, name) for name in self.__slots__})
 
 
 @dataclass(slots=True)

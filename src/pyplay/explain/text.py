@@ -12,11 +12,13 @@ from pyplay.source.paths import without_cwd
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.source.shapes import JsonObject
+
 _LONGEST = 100  # characters of a value in a list
 _OPENINGS = {"play": "In the play", "task": "In the task", "end of play": "At the end of the play"}
 
 
-def as_text(explanation: Mapping[str, Any]) -> str:
+def as_text(explanation: JsonObject) -> str:
     """Return the text of what `walk.explain` has returned."""
     subject = f"{explanation['variable']} on {explanation['host']}"
     parts = ["\n".join(_place_lines(subject, place)) for place in explanation["places"]]
@@ -25,7 +27,7 @@ def as_text(explanation: Mapping[str, Any]) -> str:
     return "\n\n".join(parts) + "\n"
 
 
-def _place_lines(subject: str, place: Mapping[str, Any]) -> Iterator[str]:
+def _place_lines(subject: str, place: JsonObject) -> Iterator[str]:
     first = place["first_seen"]
     if first["kind"] in _OPENINGS:
         others = place["tasks"] - 1 if first["kind"] == "task" else 0
@@ -49,7 +51,7 @@ def _place_lines(subject: str, place: Mapping[str, Any]) -> Iterator[str]:
         yield from _use_lines(place, "    ", set())
 
 
-def _mark(definition: Mapping[str, Any], definitions: list[Mapping[str, Any]]) -> str:
+def _mark(definition: JsonObject, definitions: list[Mapping[str, Any]]) -> str:
     """Return whether a definition wins. Those above the first certain one may, depending on the run."""
     above = definitions[: next(number for number, one in enumerate(definitions) if one is definition)]
     if any(one["certain"] for one in above):
@@ -57,7 +59,7 @@ def _mark(definition: Mapping[str, Any], definitions: list[Mapping[str, Any]]) -
     return "may win" if not definition["certain"] else "else" if above else "wins"
 
 
-def _use_lines(variable: Mapping[str, Any], margin: str, shown: set[str]) -> Iterator[str]:
+def _use_lines(variable: JsonObject, margin: str, shown: set[str]) -> Iterator[str]:
     for use in variable["uses"]:
         yield f"{margin}{use['name']} {_outcome(use, whole=False)}{_source(use['definitions'])}"
         if use["name"] not in shown:
@@ -73,7 +75,7 @@ def _source(definitions: list[Mapping[str, Any]]) -> str:
     return f"  ({place}{f', or one of {others} more' if others else ''})"
 
 
-def _outcome(variable: Mapping[str, Any], *, whole: bool) -> str:
+def _outcome(variable: JsonObject, *, whole: bool) -> str:
     if variable["state"] == "undefined":
         return "is undefined"
     if variable["state"] == "error":

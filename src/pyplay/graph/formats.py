@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import re
 import textwrap
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.graph.model import NodeKind, Reason
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
 
     from pyplay.source.shapes import JsonObject
 
@@ -84,18 +84,18 @@ def audit_lines(document: JsonObject) -> Iterator[str]:
     yield "If the order of a pair matters, add depends_on to one of them." if graphs else "No hidden dependency found."
 
 
-def _title(graph: Mapping[str, Any]) -> str:
+def _title(graph: JsonObject) -> str:
     hosts = graph["hosts"]
     more = f" and {len(hosts) - _MAX_TITLE_HOSTS} more" if len(hosts) > _MAX_TITLE_HOSTS else ""
     return f"{graph['play']} ({', '.join(hosts[:_MAX_TITLE_HOSTS])}{more})" if hosts else graph["play"]
 
 
-def _node_label(node: Mapping[str, Any]) -> str:
+def _node_label(node: JsonObject) -> str:
     name = textwrap.fill(node["name"], _LABEL_WIDTH, break_long_words=False) or " "
     return f"{name}\n({node['change']})" if node["change"] else name
 
 
-def _edge_label(edge: Mapping[str, Any]) -> str:
+def _edge_label(edge: JsonObject) -> str:
     reason, detail = edge["reason"], edge["detail"]
     if reason not in _COLOURS:
         return "" if reason == Reason.ROOT else reason

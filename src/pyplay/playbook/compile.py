@@ -14,14 +14,14 @@ from pyplay.playbook.model import Block
 from pyplay.playbook.roleparse import compile_role, role_handlers
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Play, Task
+    from pyplay.playbook.model import Play
 
 __all__ = ["compile_handlers", "compile_play", "compile_role", "role_handlers"]
 
 
 def compile_play(play: Play) -> list[Block]:
     """Return the blocks of a play in the order in which they run, with the points at which handlers are flushed."""
-    first, second, third = (_flush_block(task) for task in play.flush_points)
+    first, second, third = (Block(tasks=[task]) for task in play.flush_points)
     roles = [block for role in play.roles if not role.imported for block in compile_role(role)]
     return [*play.pre_tasks, first, *roles, *play.tasks, second, *play.post_tasks, third]
 
@@ -35,7 +35,3 @@ def compile_handlers(play: Play) -> list[Block]:
     for role in play.roles:
         sections[role.imported].extend(role_handlers(role))
     return [*sections[False], *play.handlers, *sections[True]]
-
-
-def _flush_block(task: Task) -> Block:
-    return Block(tasks=[task])

@@ -101,7 +101,7 @@ class Context:
                 fields[row.field] = value
         return fields
 
-    def with_params(self, *params: Mapping[str, Any], merging: bool = False) -> Context:
+    def with_params(self, *params: Variables, merging: bool = False) -> Context:
         """Return the context for the tasks of a dynamic include. `params` are the variables that the include passes.
 
         `merging` is true if `hash_behaviour = merge`. Even then, an include's variables replace the variables of

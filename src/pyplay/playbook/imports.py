@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.playbook import builtin, keywords
@@ -19,19 +19,12 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Block, Task
     from pyplay.playbook.trail import Cycle
     from pyplay.playbook.workspace import Workspace
+    from pyplay.source.shapes import ModuleOptions
     from pyplay.source.text import SourceMap
 
     ParseList = Callable[[Any, Context, str, Origin | None], list[Task | Block]]
-
-
-class ImportRole(Protocol):
-    """Expands an import_role into the role's tasks. Implemented by the role parser."""
-
-    def __call__(
-        self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
-    ) -> list[Block]:
-        """Return the blocks of the role `name`. `options` holds the import's arguments, and `own` its keywords."""
-        ...
+    ImportRole = Callable[[str, ModuleOptions, Mapping[str, Any], Context, Origin | None], list[Block]]
+    """See `RoleParser.import_role`."""
 
 
 class StaticImports:

@@ -103,7 +103,7 @@ class PlaybookLoader:
         parent: Task,
         *,
         handler: bool = False,
-        params: Mapping[str, Any] | None = None,
+        params: Variables | None = None,
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> list[Block]:
@@ -156,7 +156,7 @@ class PlaybookLoader:
         parent: Task,
         *,
         handler: bool = False,
-        params: Mapping[str, Any] | None = None,
+        params: Variables | None = None,
         apply: Mapping[str, Any] | None = None,
         key: str = "",
         **options: Any,
@@ -197,7 +197,7 @@ class PlaybookLoader:
         parent: Task,
         *,
         handler: bool = False,
-        params: Mapping[str, Any] | None = None,
+        params: Variables | None = None,
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> Context:

@@ -86,7 +86,8 @@ class RoleParser:
         """Return the blocks that an import_role expands to. `context` already has the import's keywords and vars."""
         values = {key: own[key] for key in ("when", "tags") if key in own}
         use = self.use_from_options(name, options, values, own.get("vars") or {}, origin, public=True)
-        role = self.make(use, context, self._enclosing_roles(context), resolved=True)
+        parents = (context.role, *context.role.parents) if context.role else ()
+        role = self.make(use, context, parents, resolved=True)
         if role is None:
             return []
         context.play.roles.append(role)
@@ -104,10 +105,6 @@ class RoleParser:
             public=_as_boolean(options.get("public"), default=self._is_public_by_default(default=public)),
             validate=_as_boolean(options.get("rolespec_validate"), default=True), imported=True,
         )  # fmt: skip
-
-    @staticmethod
-    def _enclosing_roles(context: Context) -> tuple[Role, ...]:
-        return (context.role, *context.role.parents) if context.role else ()
 
     def _parse_entries(self, raw: Any, context: Context, what: str, origin: Origin | None) -> list[RoleUse]:
         if raw is None:

@@ -20,6 +20,13 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
 
 _UNLIMITED_WIDTH = 1_000_000  # columns
+_VARIANTS = {
+    "skippy": {"skipped": False},
+    "actionable": {"skipped": False, "ok": False},
+    "stderr": {"failed_stderr": True},
+    "default_without_diff": {"diffs": False},
+}
+"""The reporters that are `default` with other `OutputOptions`."""
 
 # Reporter modules are imported on demand, because most runs need only one.
 
@@ -72,7 +79,7 @@ class ReporterFactory:
 
     def make(self, name: str) -> Reporter:
         """Return a new reporter. `name` must be in `names.STDOUT_REPORTERS` or `names.ADDITIONAL_REPORTERS`."""
-        return getattr(self, f"_{name}")()
+        return self._default(**_VARIANTS[name]) if name in _VARIANTS else getattr(self, f"_{name}")()
 
     def _default(self, **changes: Any) -> Reporter:
         from pyplay.report.reporters.text import TextReporter  # noqa: PLC0415
@@ -110,18 +117,6 @@ class ReporterFactory:
         from pyplay.report.reporters.dense import DenseReporter  # noqa: PLC0415
 
         return DenseReporter(self.output)
-
-    def _skippy(self) -> Reporter:
-        return self._default(skipped=False)
-
-    def _actionable(self) -> Reporter:
-        return self._default(skipped=False, ok=False)
-
-    def _stderr(self) -> Reporter:
-        return self._default(failed_stderr=True)
-
-    def _default_without_diff(self) -> Reporter:
-        return self._default(diffs=False)
 
     def _minimal(self) -> Reporter:
         from pyplay.report.reporters.minimal import MinimalReporter  # noqa: PLC0415

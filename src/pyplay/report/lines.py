@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.contract.events import CENSORED_ITEM
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
     from pyplay.contract.events import TaskStart
     from pyplay.contract.messages import ItemResult, TaskResult
-    from pyplay.source.shapes import ResultView
+    from pyplay.source.shapes import Result, ResultView
 
 _META_MESSAGES: Mapping[str, str] = {
     "clear_facts": "facts cleared",
@@ -50,7 +50,7 @@ def _loop_var(result: ResultView) -> str:
     return str(result.get("ansible_loop_var", "item"))
 
 
-def without_item(result: ResultView) -> dict[str, Any]:
+def without_item(result: ResultView) -> Result:
     """Return `result` without its loop variables, for loops that set `loop_control.label` to hide the item.
 
     The item is kept if the task explicitly displays it, as `debug` with `var: item` does.

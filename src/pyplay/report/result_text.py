@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.report.dump import dump
 from pyplay.report.shown import clean, is_verbose
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.report.display_options import ResultFormat
     from pyplay.source.shapes import ResultView
 
@@ -40,7 +38,7 @@ def result_text(
 _SECTION_KEYS = ("stdout", "stderr", "msg", "module_stdout", "module_stderr", "exception")
 
 
-def with_sections(shown: Mapping[str, Any], indent: int) -> str:
+def with_sections(shown: ResultView, indent: int) -> str:
     """Format `shown`, a result, as JSON. `stdout`, `msg` and similar keys go into titled sections below the JSON."""
     hidden = {*_SECTION_KEYS, "stdout_lines", "stderr_lines"}
     rest = {key: value for key, value in shown.items() if key not in hidden}

@@ -7,9 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.source.shapes import ResultView
+    from pyplay.source.shapes import Result, ResultView
 
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
 _KEYS_KEPT_UNDER_NO_LOG = ("attempts", "changed", "retries")
@@ -21,7 +19,7 @@ _HARMLESS_CHARACTERS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d
 """Non-printable characters that cannot control a terminal: newline, tab, Unicode spaces and joiners."""
 
 
-def clean(result: ResultView, *, verbosity: int = 0, action: str = "") -> dict[str, Any]:
+def clean(result: ResultView, *, verbosity: int = 0, action: str = "") -> Result:
     """Return `result` without its internal keys. Below -vvv, `invocation` and tracebacks are removed too."""
     shown = {key: value for key, value in result.items() if not str(key).startswith("_ansible_")}
     if verbosity < 3:
@@ -53,7 +51,7 @@ def _without_state(item: Any) -> Any:
     return {key: value for key, value in values.items() if key not in ("failed", "skipped")}
 
 
-def censor(result: ResultView, *, private: bool, looped: bool = False) -> Mapping[str, Any]:
+def censor(result: ResultView, *, private: bool, looped: bool = False) -> ResultView:
     """Return `result` as it may be shown. `private` means that the task has `no_log`.
 
     Under `no_log`, only a notice, `changed` and the number of attempts remain. If `looped` is true, the results of the

@@ -18,6 +18,8 @@ from pyplay.playbook.model import Block
 from pyplay.playbook.walk import tasks_of
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_key
+from pyplay.source.booleans import read_boolean
+from pyplay.source.reads import is_credential
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -156,9 +158,6 @@ class ProgressJournal:
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
         """Ask, and remember the answer."""
-        from pyplay.source.booleans import read_boolean  # noqa: PLC0415  # few plays have prompts
-        from pyplay.source.reads import is_credential  # noqa: PLC0415
-
         key = (play.address, str(entry["name"]))
         if read_boolean(entry.get("private", True)) is not False or is_credential(key[1]):
             self.private_answers.add(key)

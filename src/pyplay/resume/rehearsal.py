@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.resume.cursor import Revision
     from pyplay.resume.replay import Choices
     from pyplay.run.project import Project
+    from pyplay.source.shapes import Variables
 
 _COMMANDS = ("command", "shell", "script", "raw", "expect")  # other modules look at the host before they act
 _DOUBTS = {
@@ -154,7 +155,7 @@ class Rehearsal(Replay):
         unclear = f"the list of '{task.label}' has changed, and it is unclear which items are finished"
         self.risks.add(host, f"{unclear}; it would run {items}")
 
-    def _labels(self, host: str, task: Task, items: Sequence[Mapping[str, Any]]) -> str:
+    def _labels(self, host: str, task: Task, items: Sequence[Variables]) -> str:
         """Return the loop items with these variables for a message."""
         if not items or self.batch is None or self.batch.is_no_log(task, host):
             return f"{len(items)} of its items" if items else "no other item"

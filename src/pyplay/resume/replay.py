@@ -418,7 +418,7 @@ class Replay(ProgressJournal):
             self.files.remove_earlier(host, key)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """ProgressJournal the result if the task has really run."""
+        """Record the result if the task has really run."""
         if result.failed and not self._pool.has_given(result):  # such as an include whose file is gone
             self._replayed.discard((result.host, task.id))
         is_replayed = (result.host, task.id) in self._replayed

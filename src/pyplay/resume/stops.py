@@ -73,14 +73,6 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
         console.remark("\n".join(["Unfinished hosts:", *lines, *advice]))
 
 
-def _produced_names(entries: Iterable[SentTask]) -> set[str]:
-    """Return the names of the variables that `entries` have set, on whichever host."""
-    names: set[str] = set()
-    for entry in entries:
-        names |= names_set_by(entry.outcome)
-    return names
-
-
 class _Maker:
     """Makes the checkpoint of `journal`."""
 
@@ -266,7 +258,9 @@ class _Maker:
         journal, resumed = self._journal, self._resumed
         known = [*(host for _, hosts in journal.plays for host in hosts), *stops]
         steps: dict[str, Sequence[Step]] = {}
-        produced = _produced_names(entry for entries in journal.entries.values() for entry in entries)
+        produced = {
+            name for entries in journal.entries.values() for entry in entries for name in names_set_by(entry.outcome)
+        }
         produced.update(resumed.checkpoint.produced if resumed else ())
         for host in dict.fromkeys([*known, *(resumed.checkpoint.steps if resumed else ())]):
             if resumed and resumed.is_held(host):

@@ -29,7 +29,7 @@ UNSAFE, VAULT = "__ansible_unsafe", "__ansible_vault"
 def parse_extra_vars(
     option_values: Iterable[str],
     vault: VaultSecrets | None = None,
-    on_warning: Callable[[Diagnostic], object] | None = None,
+    warn: Callable[[Diagnostic], object] = lambda _: None,
     *,
     merging: bool = False,
 ) -> dict[str, Any]:
@@ -41,7 +41,6 @@ def parse_extra_vars(
     Raises OptionsError for an invalid value, PlaybookError for an invalid file, and AuthorError for a missing file.
     """
     variables = SourceMap()
-    warn = on_warning or _ignore_warning
     for text in option_values:
         add_vars(variables, _parse(text, vault, warn), merging=merging)
     generated = variables.get("playset_parameters")  # a playset's generators chose these names, not the user
@@ -64,10 +63,6 @@ def _decode_markers(value: Any, vault: VaultSecrets | None) -> Any:
         for key, item in decoded.items():
             decoded[key] = _decode_markers(item, vault)
     return decoded
-
-
-def _ignore_warning(_warning: Diagnostic) -> None:
-    """Discard a warning."""
 
 
 def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], object]) -> dict[str, Any]:

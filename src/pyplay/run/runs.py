@@ -18,11 +18,12 @@ from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.run.variables import LazyVariables, preload_vars_plugins
 from pyplay.startup.dataclass import replace
+from pyplay.templating.syntax import is_template
 from pyplay.variables.codec import ValueCodec
 from pyplay.variables.log import LogWriter
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
     from contextlib import AbstractContextManager
 
     from pyplay.engine.context import Observer, RunContext
@@ -149,13 +150,14 @@ def _run_plays(
 
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
     variables = LazyVariables(project, plays)
-    if _has_templated_names(project.loader.tasks.values()):
-        variables.load()
+    if any(is_template(task.name) for task in project.loader.tasks.values()):
+        variables.load()  # the banners need the template engine
     callbacks = _add_callbacks(project, console, playbooks, variables, log)
     check_plays(project, plays, variables, run=True)
     loader, terminal = project.loader, console.terminal
     cache = None if project.options.planning else project.store.cache
-    recorder = Recorder(project.store, log, cache and BoundedCache(cache, project.settings.max_host_data, project.warn))
+    keeper = BoundedCache(cache, project.settings.max_host_data, project.warn) if cache else None
+    recorder = Recorder(project.store, log, keeper)
     context = RunContext(
         options=project.options,
         settings=project.settings,
@@ -227,13 +229,6 @@ def _add_callbacks(
     from pyplay.run.callbacks import add_callbacks  # noqa: PLC0415  # only if there are plugins
 
     return add_callbacks(project, console, playbooks, variables, log)
-
-
-def _has_templated_names(tasks: Iterable[Task]) -> bool:
-    """Whether any task's name is a template. The controller then needs the template engine for its banners."""
-    from pyplay.templating.syntax import is_template  # noqa: PLC0415  # keeps start-up fast
-
-    return any(is_template(task.name) for task in tasks)
 
 
 def hash_answer(answer: str, prompt: Mapping[str, Any]) -> str:

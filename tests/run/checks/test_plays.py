@@ -367,3 +367,13 @@ def test_a_variable_that_a_task_may_set_is_not_reported_as_missing(role: Path) -
 def test_a_wrong_value_for_a_role_is_shown_where_it_is_written(role: Path) -> None:
     (text,) = told(role, "- hosts: all\n  roles:\n    - role: r\n      level: 1\n      state: over\n")
     assert "@/site.yml:5:14" in text
+
+
+@pytest.mark.parametrize("section", ["rescue", "always"])
+def test_a_task_is_uncertain_after_a_cleanup_that_may_end_the_host(tmp_path: Path, section: str) -> None:
+    tasks = f"""
+        - block: [debug: ]
+          {section}: [meta: end_host]
+        - file: {{path: /a, state: dirctory}}
+    """
+    assert [head.partition("[")[0] for head in heads(tmp_path, tasks)] == ["warning"]

@@ -20,8 +20,8 @@ from pyplay.playbook.model import Block, Play, Task, TaskKind
 from pyplay.playbook.walk import tasks_of
 
 if TYPE_CHECKING:
-    from pyplay.engine.context import Loader
     from pyplay.engine.graph.analyses import PlayAnalyses
+    from pyplay.playbook.loader import PlaybookLoader
 
 _ROLE_FILES = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
 
@@ -35,7 +35,7 @@ class ExpandedPlay:
         unexpanded: The includes that could not be expanded, because their tasks are known only at run time.
     """
 
-    def __init__(self, analyses: PlayAnalyses, play: Play, loader: Loader) -> None:
+    def __init__(self, analyses: PlayAnalyses, play: Play, loader: PlaybookLoader) -> None:
         self._loader, self._profiles = loader, analyses.profiles(play)
         blocks = compile_play(play)
         self.names = TaskNames(blocks)

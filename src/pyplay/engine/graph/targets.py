@@ -18,9 +18,9 @@ from pyplay.playbook.walk import tasks_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.engine.context import Loader
     from pyplay.engine.graph.analyses import PlayAnalyses
     from pyplay.graph.names import TaskNames
+    from pyplay.playbook.loader import PlaybookLoader
 
 
 class Targets:
@@ -29,7 +29,7 @@ class Targets:
     `loader` expands the includes. It must not be the loader that the run uses.
     """
 
-    def __init__(self, analyses: PlayAnalyses, loader: Loader) -> None:
+    def __init__(self, analyses: PlayAnalyses, loader: PlaybookLoader) -> None:
         self._analyses, self._loader = analyses, loader
         self._tasks: list[Task] = []
         self._names: list[TaskNames] = []

@@ -6,6 +6,7 @@ decides which hosts run which task next.
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from typing import TYPE_CHECKING
 
 from pyplay.contract.messages import Round
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Block, Task
 
 
-class BaseStrategy:
+class BaseStrategy(ABC):
     """The base class of strategies, for one batch. `debugger` is the default condition for entering the debugger."""
 
     debugger = "never"
@@ -39,24 +40,37 @@ class BaseStrategy:
         self.includes = Includes(batch, self.results, self.on_included)
         self.forks = max(1, batch.context.options.forks)
         self.dispatcher = Dispatcher(batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer)
+        self._departure_count = 0
+
+    @abstractmethod
+    def run(self) -> None:
+        """Run until no host has a task left."""
+
+    def publish_departures(self) -> bool:
+        """Update the variables that list the remaining hosts if a host has left or failed. Return whether one has."""
+        if (count := self.batch.departure_count) == self._departure_count:
+            return False
+        self._departure_count = count
+        self.batch.publish_hosts()
+        return True
 
     def _rounds(self, task: Task, hosts: Sequence[str], position: int) -> Sequence[Round]:
         """Return the messages that make workers run `task` on `hosts`. Plans may split or extend them."""
         return self.context.observer.rounds(self.batch.iterator, task, [Round(task.id, tuple(hosts), position)])
 
-    def before_answer(self, task: Task, host: str) -> None:
+    def before_answer(self, task: Task, host: str) -> None:  # noqa: B027  # optional
         """Called before a result from `host` is displayed. By default, `task` has already been announced by then."""
 
-    def on_included(self, include: Task, blocks: Sequence[Block], hosts: Sequence[str]) -> None:
+    def on_included(self, include: Task, blocks: Sequence[Block], hosts: Sequence[str]) -> None:  # noqa: B027  # optional
         """Inspect the `blocks` that `include` loaded for `hosts`, before they run."""
 
+    @abstractmethod
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process the result of `task` on a host."""
-        self.results.take(task, result)
 
+    @abstractmethod
     def on_lost(self, task: Task, lost: WorkerLost, host: str) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
-        self.results.fail_lost_host(task, lost, host)
 
     def debug_result(self, task: Task, result: TaskResult) -> DebuggerChoice | None:
         """If the debugger applies, show `result` and enter the debugger, which may dispatch the task again.

@@ -34,7 +34,6 @@ class Free(BaseStrategy):
         self._running: Counter[int] = Counter()  # hosts in flight, by task
         self._announced_task: Task | None = None
         self._warned = False
-        self._departure_count = 0
 
     def run(self) -> None:
         """Run until no host has a task left or in progress."""
@@ -44,13 +43,7 @@ class Free(BaseStrategy):
             if not self.dispatcher.in_flight:
                 return
             self.dispatcher.receive()
-            self._publish_hosts_if_changed()
-
-    def _publish_hosts_if_changed(self) -> None:
-        departure_count = self.batch.departure_count
-        if departure_count != self._departure_count:
-            self._departure_count = departure_count
-            self.batch.publish_hosts()
+            self.publish_departures()
 
     def _fill_slots(self) -> None:
         """Dispatch tasks to ready hosts while slots are free."""
@@ -62,7 +55,7 @@ class Free(BaseStrategy):
             if task is not None:
                 rounds.setdefault(task, []).append(host)
                 free_slots -= 1
-        self._publish_hosts_if_changed()  # some hosts may have finished meanwhile
+        self.publish_departures()  # some hosts may have finished meanwhile
         for task, hosts in rounds.items():
             self.dispatcher.send(task, hosts)
 

@@ -26,7 +26,6 @@ class Linear(BaseStrategy):
     def __init__(self, batch: Batch) -> None:
         super().__init__(batch)
         self._sharers: Sequence[str] = ()  # the hosts that share the result under run_once
-        self._departure_count = 0
 
     def run(self) -> None:
         """Run until no host has a task left."""
@@ -97,10 +96,7 @@ class Linear(BaseStrategy):
         if results.fatal:
             batch.fail_all(host for host in list(batch.live) if host not in results.fatal)
             results.fatal.clear()
-        departure_count = self.batch.departure_count
-        if departure_count != self._departure_count:
-            self._departure_count = departure_count
-            batch.publish_hosts()
+        if self.publish_departures():
             self._check_fail_percentage()
 
     def _check_fail_percentage(self) -> None:

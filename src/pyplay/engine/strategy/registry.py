@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
@@ -20,17 +20,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.engine.batch import Batch
+    from pyplay.engine.strategy.base import BaseStrategy
 
 
-class Strategy(Protocol):
-    """Runs one batch of hosts through its play."""
-
-    def run(self) -> None:
-        """Run until no host has a task left."""
-        ...
-
-
-STRATEGIES: Mapping[str, Callable[[Batch], Strategy]] = {
+STRATEGIES: Mapping[str, Callable[[Batch], BaseStrategy]] = {
     "linear": Linear,
     "free": lambda batch: free.Free(batch),  # noqa: PLW0108  # imported lazily
     "host_pinned": lambda batch: free.HostPinned(batch),  # noqa: PLW0108  # imported lazily
@@ -47,7 +40,7 @@ def find_strategy(
     origin: Origin | None,
     warn: Callable[[Diagnostic], None],
     find_plugin: Callable[[str], str | None] | None = None,
-) -> Callable[[Batch], Strategy]:
+) -> Callable[[Batch], BaseStrategy]:
     """Return the strategy called `name`. Raises PlaybookError if there is no such strategy.
 
     Third-party strategies are not run. They are replaced with a built-in strategy, and a warning is shown:

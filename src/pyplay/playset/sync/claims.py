@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Claim, Key
 from pyplay.planning.render.document import HIDDEN
@@ -13,9 +13,10 @@ from pyplay.playset.sync.store import APPLICATION
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.source.shapes import JsonObject
 
 SHARED = "playset-shared-resource"
 
@@ -27,9 +28,7 @@ class Reservations:
         self._ledger, self._lock = ledger, threading.Lock()
         self._planned: dict[Key, str] = {}
 
-    def take(
-        self, name: str, plan: Mapping[str, Any], shared: Sequence[str], has_left: Callable[[Claim], bool]
-    ) -> set[str]:
+    def take(self, name: str, plan: JsonObject, shared: Sequence[str], has_left: Callable[[Claim], bool]) -> set[str]:
         """Reserve the resources of a plan for the application `name`. `plan` is the plan's JSON document.
 
         Resources that match a pattern in `shared` are exempt. Raises PlaysetError if another application manages any
@@ -65,7 +64,7 @@ class Reservations:
                 yield from ((key, claim) for claim in entries[key].claims if claim.stack != name and not claim.implied)
 
 
-def _keys(plan: Mapping[str, Any]) -> Iterator[Key]:
+def _keys(plan: JsonObject) -> Iterator[Key]:
     """Yield the ledger keys of the plan's resources, except those that are implied or whose names are secret."""
     for group in plan["groups"]:
         for step in group["steps"]:

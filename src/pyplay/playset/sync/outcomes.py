@@ -6,12 +6,14 @@ Only the exit code decides whether a run succeeded. The output supplies the reas
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.playset.rollout.state import Health, JobEnd
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
+
+    from pyplay.source.shapes import JsonObject
 
 _MAX_REASON = 240
 _RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d{1,9}) +unreachable=(\d{1,9}) +failed=(\d{1,9})", re.MULTILINE)
@@ -44,7 +46,7 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
     return _failure(error[1] or error[2] if error else f"exit code {code}: {last_line}", states)
 
 
-def plan_outcome(plan: Mapping[str, Any]) -> JobEnd:
+def plan_outcome(plan: JsonObject) -> JobEnd:
     """Return the outcome of planning, from the plan's document."""
     states = {host: group["status"] for group in plan["groups"] for host in group["hosts"]}
     for group in plan["groups"]:
@@ -54,7 +56,7 @@ def plan_outcome(plan: Mapping[str, Any]) -> JobEnd:
     return JobEnd(hosts=states) if states else _failure("plan: no play of the playbook matches its hosts", states)
 
 
-def drift_outcome(plan: Mapping[str, Any]) -> JobEnd:
+def drift_outcome(plan: JsonObject) -> JobEnd:
     """Return a `DEGRADED` outcome if `plan` would change any resource.
 
     Commands and other actions run every time, so they do not count as drift.
@@ -65,7 +67,7 @@ def drift_outcome(plan: Mapping[str, Any]) -> JobEnd:
     return JobEnd()
 
 
-def orphans_of(plan: Mapping[str, Any]) -> tuple[str, ...]:
+def orphans_of(plan: JsonObject) -> tuple[str, ...]:
     """Return the resources that `plan` leaves alone, but that `--prune` would remove or restore."""
     return tuple(
         f"{removal['kind']}:{removal['id']} on {host}"

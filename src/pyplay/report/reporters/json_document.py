@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
@@ -113,7 +113,7 @@ class JsonReporter(QuietReporter):
     def _encode_object(self, entries: Sequence[tuple[str, Iterable[str]]]) -> Iterator[str]:
         """Yield a JSON object in chunks. Each entry is a key and the chunks of its encoded value."""
         return self._encode_container(
-            "{}", ((f"{dump_utf8(key)}: ", value) for key, value in sorted(entries, key=_key))
+            "{}", ((f"{dump_utf8(key)}: ", value) for key, value in sorted(entries, key=lambda entry: entry[0]))
         )
 
     def _encode_array(self, values: Iterable[Iterable[str]]) -> Iterator[str]:
@@ -128,7 +128,3 @@ class JsonReporter(QuietReporter):
             for chunk in value:
                 yield chunk.replace("\n", f"\n{blanks}")  # JSON strings contain no literal newlines
         yield "\n" * (separator != "\n") + brackets[1]
-
-
-def _key(entry: tuple[str, Any]) -> str:
-    return entry[0]

@@ -2,56 +2,49 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.contract.events import HostEnd, Reporter, Warned
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.failures import FailureFormatter
+from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor
-from pyplay.report.warner import Warner
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.contract.events import TaskStart
+    from pyplay.contract.events import HostEnd, TaskStart
     from pyplay.contract.messages import TaskResult
     from pyplay.report.output import Output
+    from pyplay.source.shapes import ResultView
 
 
-class MinimalReporter(Reporter):
+class MinimalReporter(QuietReporter):
     """Writes `host | STATE => {...}`. For a command, writes `host | STATE | rc=N >>` followed by its output."""
 
     def __init__(self, output: Output, display_options: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
-        self._output, self._display_options = output, display_options
-        self._warner, self._failures = Warner(output), FailureFormatter(output.safe)
-        self._path = ""
+        super().__init__(output)
+        self._display_options, self._failures = display_options, FailureFormatter(output.safe)
 
     def task_started(self, task: TaskStart) -> None:
         """Record the current task."""
-        self._path = task.path
+        super().task_started(task)
         self._failures.start(task.path)
-
-    def warned(self, event: Warned) -> None:
-        """Write a warning to standard error, once per message and source location."""
-        self._warner.warn(event.diagnostic)
 
     def host_ended(self, event: HostEnd) -> None:
         """Write the host's entry."""
-        self._warner.of_result(event.result.result, self._path, private=event.result.private)
+        super().host_ended(event)
         self._write_entry(event.result, event.action)
 
     def _write_entry(self, result: TaskResult, action: str) -> None:
         if result.diff and not result.private:
-            text = self._output.diff(result.result.get("diff"))
+            text = self.output.diff(result.result.get("diff"))
             if text:
-                self._output.out(self._output.mask(text))
+                self.output.out(self.output.mask(text))
         state, colour = host_state(result)
-        self._output.line(self._output.safe(f"{result.host} | {self.entry(result, state, action)}"), colour)
+        self.output.line(self.output.safe(f"{result.host} | {self.entry(result, state, action)}"), colour)
         hint = self._failures.hint(result.result, private=result.private) if result.failed else ""
         if hint:
-            self._output.line(hint, colour)
+            self.output.line(hint, colour)
 
     def entry(self, result: TaskResult, state: str, action: str) -> str:
         """Return the text after the host name: the state, and the result or the output."""
@@ -63,11 +56,11 @@ class MinimalReporter(Reporter):
 
     def _format_values(self, result: TaskResult, action: str) -> str:
         shown = censor(result.result, private=result.private, looped=result.looped)
-        return result_text(shown, action, self._display_options.format, verbosity=self._output.verbosity, pretty=True)
+        return result_text(shown, action, self._display_options.format, verbosity=self.output.verbosity, pretty=True)
 
 
 def _command_output(result: TaskResult) -> str:
-    shown: Mapping[str, Any] = result.result
+    shown: ResultView = result.result
     text = f"{shown.get('stdout') or ''}{shown.get('stderr') or ''}"
     if result.failed:
         text += str(shown.get("msg") or "")

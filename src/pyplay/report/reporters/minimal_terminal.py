@@ -40,7 +40,7 @@ class MinimalTerminalReporter(MinimalReporter):
         from pyplay.report.failure_text import failure_text  # noqa: PLC0415  # most runs have no failure
         from pyplay.report.reporters.terminal import UNFOLDED_VERBOSITY  # noqa: PLC0415
 
-        verbosity, unreachable = self._output.verbosity, result.unreachable
+        verbosity, unreachable = self.output.verbosity, result.unreachable
         text = failure_text(result.result, action, private=False, verbosity=verbosity)
         keys = [(unreachable, likeness) for likeness in text.likeness(result.host, unreachable=unreachable)]
         first = next(filter(None, map(self._printed.get, keys)), None)
@@ -53,7 +53,7 @@ class MinimalTerminalReporter(MinimalReporter):
         return True
 
     def _name_folded_hosts(self) -> None:
-        output = self._output
+        output = self.output
         for first, hosts in self._folded.values():
             from pyplay.report.reporters.terminal import host_list, likeness_text  # noqa: PLC0415  # rarely needed
 

@@ -26,7 +26,7 @@ class OneLineReporter(MinimalReporter):
             return f"{state.rstrip('!')} | rc={shown['rc']} | (stdout) {output}{tail}"
         values = clean(
             censor(shown, private=result.private, looped=result.looped),
-            verbosity=self._output.verbosity,
+            verbosity=self.output.verbosity,
             action=action,
         )
         if result.unreachable:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.contract.events import HostStats
 from pyplay.contract.messages import ItemResult
@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import TaskResult
     from pyplay.report.display_options import OutputOptions
     from pyplay.report.output import Output
+    from pyplay.source.shapes import ResultView
 
 MAX_NAMED_HOSTS = 6
 MAX_SUMMARY_ENTRIES = 20
@@ -102,7 +103,7 @@ class TerminalReporter(TextReporter):
         return fitted_recap_lines(stats, self._output)
 
     def _write_failed(
-        self, ended: ItemResult | TaskResult, shown: Mapping[str, Any], action: str, *, with_details: bool = True
+        self, ended: ItemResult | TaskResult, shown: ResultView, action: str, *, with_details: bool = True
     ) -> None:
         from pyplay.report.failure_text import failure_text  # noqa: PLC0415  # most runs have no failure
 

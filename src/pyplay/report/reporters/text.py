@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.contract.events import (
     Event,
@@ -230,7 +230,7 @@ class TextReporter(Reporter):
         if result.ignored:
             self._write_line("...ignoring", "skip")
 
-    def _write_success(self, host: str, result: TaskResult, shown: Mapping[str, Any], action: str) -> None:
+    def _write_success(self, host: str, result: TaskResult, shown: ResultView, action: str) -> None:
         if result.diff:
             self._show_diff(result.result, private=result.private)
         state = "changed" if result.changed else "ok"
@@ -255,7 +255,7 @@ class TextReporter(Reporter):
         return " [CHECK MODE]" if self._display_options.check_mode_markers and event.check_mode else ""
 
     def _write_failed(
-        self, ended: ItemResult | TaskResult, shown: Mapping[str, Any], action: str, *, with_details: bool = True
+        self, ended: ItemResult | TaskResult, shown: ResultView, action: str, *, with_details: bool = True
     ) -> None:
         """Write the failure of an item or a task. `shown` is the part of its result that may be shown."""
         host, values = host_and_delegate(ended, self._output.safe), self._format_values(shown, action)

@@ -171,24 +171,20 @@ class _PlayInfo:
 
         Return None if a quick scan shows that no host of `plays` needs this check.
         """
-        check = self._unsupported_check(plays)
+        check = None
+        if suspects := suspected_hosts(self._project, plays):
+            from pyplay.run.checks.connections import RouteCheck  # noqa: PLC0415  # few runs need this check
+
+            def hosts_of(play: Play) -> list[str]:
+                return [host for host in self._hosts_of(play) if host in suspects]
+
+            check = RouteCheck(self._project, self._variables, hosts_of).check
         if self._project.settings.executor == "local":
             return check
         from pyplay.run.checks.cluster import ClusterCheck  # noqa: PLC0415  # only on a cluster
 
         on_cluster = ClusterCheck(self._project, plays, self._hosts_of).check
         return lambda play, task: (check and check(play, task)) or on_cluster(play, task)
-
-    def _unsupported_check(self, plays: Sequence[Play]) -> Callable[[Play, Task], Diagnostic | None] | None:
-        suspects = suspected_hosts(self._project, plays)
-        if not suspects:
-            return None
-        from pyplay.run.checks.connections import RouteCheck  # noqa: PLC0415  # few runs need this check
-
-        def hosts_of(play: Play) -> list[str]:
-            return [host for host in self._hosts_of(play) if host in suspects]
-
-        return RouteCheck(self._project, self._variables, hosts_of).check
 
     def _hosts_of(self, play: Play) -> Sequence[str]:
         if play.id not in self._hosts:
