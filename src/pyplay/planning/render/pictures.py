@@ -30,18 +30,18 @@ from pyplay.templating.syntax import is_template
 if TYPE_CHECKING:
     from collections.abc import Hashable, Iterable, Iterator, Sequence
 
-    from pyplay.engine.context import Loader
     from pyplay.engine.graph.analyses import PlayAnalyses
     from pyplay.engine.handlers import Handlers
     from pyplay.graph.analysis import Analysis, HostGroup
     from pyplay.graph.links import Links
     from pyplay.planning.model.steps import Step
+    from pyplay.playbook.loader import PlaybookLoader
 
 _CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 
 
 def pictures(
-    analyses: PlayAnalyses, plan: Plan | None = None, only: str | None = None, *, auditing: Loader | None = None
+    analyses: PlayAnalyses, plan: Plan | None = None, only: str | None = None, *, auditing: PlaybookLoader | None = None
 ) -> list[Picture]:
     """Return the graphs of all plays, plus the graphs of the resources that `plan` would remove as orphans.
 
