@@ -160,6 +160,10 @@ class Remote(Protocol):
         ...
 
 
+class ObservedRemote:
+    """Marks a `Remote` whose calls are planned, recorded or guarded. An action must make one call for each resource."""
+
+
 @dataclass(slots=True, kw_only=True)
 class ActionCall:
     """Everything that an action needs to run for one host and one loop item. `args` is already rendered."""

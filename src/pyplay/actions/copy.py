@@ -7,10 +7,9 @@ import json
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionFailed, ObservedRemote
 from pyplay.actions.copy_batches import Batches, LocalPath
 from pyplay.actions.files import Content, preserved_mode, read_content, search, with_mode
-from pyplay.actions.observed import ObservedRemote
 from pyplay.actions.options import boolean, text
 from pyplay.source import inputs
 from pyplay.source.blocking import require_thread

@@ -1,6 +1,6 @@
 """The setup that a worker inherits from the zygote, the process that forks all workers.
 
-`worker_setup` builds it once in the zygote, and `assembly` builds each worker's task context from it.
+`worker_setup` builds it once in the zygote, and each `worker` builds its task context from it.
 """
 
 from __future__ import annotations
@@ -8,7 +8,6 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.executor.notices import Notices
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.task_run import PLAIN_MODE, RunMode
@@ -18,12 +17,35 @@ if TYPE_CHECKING:
 
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
+    from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.shipping.search import ModuleSearch
     from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.hosts.connections import Transport
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.variables.manager import VariableManager
+
+
+class Notices:
+    """A warning callback for a process that cannot print. It buffers until a listener is attached."""
+
+    def __init__(self) -> None:
+        self._waiting: list[Diagnostic] = []
+        self._listener: Callable[[Diagnostic], object] | None = None
+
+    def __call__(self, diagnostic: Diagnostic) -> None:
+        """Forward or buffer a warning."""
+        if self._listener is None:
+            self._waiting.append(diagnostic)
+        else:
+            self._listener(diagnostic)
+
+    def listen(self, listener: Callable[[Diagnostic], object]) -> None:
+        """Send the buffered warnings, and all later ones, to `listener`, which may be called from any thread."""
+        self._listener = listener
+        waiting, self._waiting = self._waiting, []
+        for diagnostic in waiting:
+            listener(diagnostic)
 
 
 @dataclass(slots=True, kw_only=True)

@@ -9,18 +9,19 @@ from __future__ import annotations
 import asyncio
 import os
 import signal
+import threading
+import time
 import traceback
 from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.actions.base import ActionFailed
 from pyplay.contract import outcome
-from pyplay.contract.executor import Progress
+from pyplay.contract.executor import Notice, Progress
 from pyplay.contract.messages import TaskResult
 from pyplay.contract.values import author_failure
 from pyplay.diagnostics.bugs import describe_crash
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.executor.assembly import assemble
-from pyplay.executor.event_loop import SuspendableLoop
+from pyplay.diagnostics.model import Severity
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
 from pyplay.executor.wire import (
@@ -36,23 +37,54 @@ from pyplay.executor.wire import (
     Stopped,
 )
 from pyplay.startup.dataclass import replace
+from pyplay.startup.fork_safety import ForkSafeLock
+from pyplay.tasks.context import TaskContext
+from pyplay.tasks.evaluate import Evaluator
+from pyplay.tasks.hosts.access import HostAccess
 from pyplay.tasks.lookahead.guard import NotAhead, run_without_suspending, running_ahead
-from pyplay.tasks.lookahead.items import LoopGate
-from pyplay.tasks.lookahead.rules import may_run_synchronously
+from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
+from pyplay.tasks.remote import TaskPlugins, TaskRemote
 
 if TYPE_CHECKING:
     import socket
     from collections.abc import Awaitable, Callable, Coroutine, Sequence
 
+    from pyplay.actions.base import Prompter, Remote
     from pyplay.contract.executor import StoppedTask
-    from pyplay.contract.messages import Round
+    from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round
+    from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.playbook.model import Task
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.hosts.access import HostAccess
+    from pyplay.tasks.context import RemoteRequest
 
 _READ_SIZE = 1 << 18
 _BUG_EXIT_STATUS = 70
+_TICK_SECONDS = 1.0
+
+
+class SuspendableLoop(asyncio.SelectorEventLoop):
+    """The event loop of a worker, whose clock stands still while the process is stopped.
+
+    After Ctrl-Z and `fg`, no time limit has run out, so a login or a poll that was under way simply goes on.
+    A stopped process learns only when it continues, not when it was stopped. The loop therefore notes the time every
+    second, and at SIGCONT discounts what has passed since the next such tick was due.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._seconds_stopped = 0.0
+        self._tick()
+        signal.signal(signal.SIGCONT, self._on_continue)
+
+    def time(self) -> float:
+        """Return the seconds of a monotonic clock that leaves out the time for which the process was stopped."""
+        return time.monotonic() - self._seconds_stopped
+
+    def _tick(self) -> None:
+        self._next_tick = self.call_later(_TICK_SECONDS, self._tick).when()
+
+    def _on_continue(self, *_: object) -> None:
+        self._seconds_stopped += max(0.0, self.time() - self._next_tick)
 
 
 def run_worker(channel: socket.socket, setup: WorkerSetup) -> None:
@@ -66,7 +98,7 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     reader, writer = await asyncio.open_unix_connection(sock=channel)
     outbox = Outbox(writer, setup.shared_tasks.codec, setup.environment.secrets)
     prompter = RemotePrompter(outbox.put, interactive=setup.interactive)
-    context, access = assemble(setup, outbox.put, prompter)
+    context, access = _assemble(setup, outbox.put, prompter)
     worker = Worker(setup, context, access, outbox, prompter)
     loop = asyncio.get_running_loop()
     for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
@@ -84,6 +116,61 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
             await worker.close()
     except Exception as error:  # noqa: BLE001  # the process's top-level handler
         await exit_after_bug(outbox, error, setup.options.verbosity)
+
+
+def _assemble(
+    setup: WorkerSetup,
+    emit: Callable[[ItemResult | JobReport | Notice | TaskResult | Activity | OutputLines | LoopStart], None],
+    prompter: Prompter,
+) -> tuple[TaskContext, HostAccess]:
+    """Create the objects that this worker's tasks share. Call on the worker's event loop."""
+
+    def report(diagnostic: Diagnostic) -> None:
+        if diagnostic.severity is not Severity.NOTE or setup.options.verbosity > 0:
+            emit(Notice(diagnostic))
+
+    loop, loop_thread = asyncio.get_running_loop(), threading.get_ident()
+
+    def report_from_any_thread(diagnostic: Diagnostic) -> None:
+        if threading.get_ident() == loop_thread:
+            report(diagnostic)
+        else:
+            loop.call_soon_threadsafe(report, diagnostic)
+
+    setup.notices.listen(report_from_any_thread)
+    access = HostAccess(
+        setup.search, setup.settings, prompter, report, setup.options.verbosity, transport=setup.transport
+    )
+
+    runtimes: list[TaskPlugins] = []
+    runtime_lock = ForkSafeLock()
+
+    def plugins() -> TaskPlugins:
+        with runtime_lock:
+            if not runtimes:
+                from pyplay.plugins.tasks.runtime import PluginRuntime  # noqa: PLC0415  # few runs have plugins
+
+                runtimes.append(PluginRuntime(setup.plugins))
+        return runtimes[0]
+
+    def remote(request: RemoteRequest) -> Remote:
+        return TaskRemote(request, context, access, plugins)
+
+    context = TaskContext(
+        options=setup.options,
+        settings=setup.settings,
+        variables=setup.variables,
+        vault=setup.vault,
+        plays=setup.shared_tasks.plays,
+        tasks=setup.shared_tasks.tasks,
+        evaluator=Evaluator(setup.settings.template_timeout),
+        remote=remote,
+        emit=emit,
+        prompter=prompter,
+        sleep=asyncio.sleep,
+        names=setup.search,
+    )
+    return context, access
 
 
 async def _receive(reader: asyncio.StreamReader) -> bytes:

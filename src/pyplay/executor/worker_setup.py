@@ -13,8 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.registry import find_action
 from pyplay.executor.forecast import actions_of, will_connect, will_talk
-from pyplay.executor.inherited import WorkerSetup
-from pyplay.executor.notices import Notices
+from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker

@@ -1,4 +1,4 @@
-"""Render a task's arguments: apply module defaults, and expand free-form text and templated mappings."""
+"""Render a task's module name and arguments: apply module defaults, expand free-form text and templated mappings."""
 
 from __future__ import annotations
 
@@ -7,16 +7,17 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.builtin import is_builtin, takes_free_form
+from pyplay.playbook.builtin import is_builtin, resolve_action, takes_free_form
 from pyplay.source.reads import OPTION_KEYWORDS
 from pyplay.source.shapes import is_map
 from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Computed, origin_of
 from pyplay.source.vault import VaultText
+from pyplay.startup.dataclass import replace
 from pyplay.tasks.module_defaults import defaults_of
 from pyplay.templating.omit import OMIT
 from pyplay.templating.own_variables import for_variable
-from pyplay.variables.trust import render_with_trust
+from pyplay.variables.trust import render_with_trust, resolve_tracking_data
 
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
@@ -26,6 +27,36 @@ if TYPE_CHECKING:
 RAW = "_raw_params"
 
 _VARIABLE_PARAMS = "_variable_params"  # the text of `args: "{{ mapping }}"`
+
+
+def render_action_name(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bool]:
+    """Render a module name such as `{{ ansible_facts.pkg_mgr }}`. Return the new task, and whether host data was read.
+
+    Templating errors propagate. Raises PlaybookError in these cases:
+
+    - The name is invalid.
+    - The name must be known at parse time, as `include_tasks` must.
+    - A host may have chosen the name, and the action runs on the controller.
+    """
+    value, untrusted = resolve_tracking_data(task.action, templar)
+    origin = origin_of(task.action) or task.origin
+    if not isinstance(value, str) or not value.strip():
+        raise PlaybookError.of("action-name", f"action is not a module name: {value!r}", origin)
+    name = value.strip()
+    full_name = resolve_action(name)
+    traits = traits_of(full_name)
+    if traits.statement:
+        raise PlaybookError.of(
+            "action-name", f"'{name}' cannot be named by a template", origin,
+            help=f"use '{name}:' as the task's key, and put templates in its arguments",
+        )  # fmt: skip
+    rendered_task = replace(task, action=name, resolved_action=full_name)
+    if untrusted and ((traits.file and not traits.harmless) or names.action_plugin(rendered_task)):
+        raise PlaybookError.of(
+            "action-name", f"'{name}' runs on the controller, but its name came from a result", origin,
+            help=f"use '{name}:' as the task's key, and 'when' to select the hosts that need it",
+        )  # fmt: skip
+    return rendered_task, untrusted
 
 
 def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[str, Any]:

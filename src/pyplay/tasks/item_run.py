@@ -23,8 +23,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 from pyplay.source.reads import check_user_written
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.tasks.action_name import render_action_name
-from pyplay.tasks.arguments import module_defaults, render_apply, render_arguments
+from pyplay.tasks.arguments import module_defaults, render_action_name, render_apply, render_arguments
 from pyplay.tasks.background import JOB_START_SECONDS, background_of, start_job, wait_for_job
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.delegate_vars import delegate_connection_vars, delegated_vars

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import operator
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
@@ -18,6 +19,7 @@ from pyplay.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.arguments import sets_variables_from_mapping
 from pyplay.templating.atoms import Placeholder
+from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
@@ -31,6 +33,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 _MAX_LITERAL_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
+_JSON_CONSTANTS = {"true": True, "false": False, "null": None}
 _STRING_AS_LIST_WARNING = (
     "{}: the template returns a string that looks like a list, and is treated as that list. Write a single "
     "expression that returns a list, without text around it"
@@ -214,14 +217,27 @@ def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=hint)
 
 
+class _JsonConstants(ast.NodeTransformer):
+    """Accepts JSON's constants in addition to Python's."""
+
+    def visit_Name(self, node: ast.Name) -> ast.expr:  # the name is fixed by ast.NodeTransformer
+        return ast.Constant(_JSON_CONSTANTS[node.id]) if node.id in _JSON_CONSTANTS else node
+
+
 def _parse_literal(text: str) -> list[Any] | dict[Any, Any] | None:
     """Parse `text` as a Python or JSON list or mapping; return None if it is neither, or is too long."""
     text = text.strip()
     if text[:1] not in ("[", "{") or len(text) > _MAX_LITERAL_LENGTH:
         return None
-    from pyplay.tasks.literals import literal  # noqa: PLC0415  # imports `ast`, which is rarely needed
 
-    return literal(text)
+    from pyplay.templating.filters.bounds import check_bounds  # noqa: PLC0415  # rarely needed
+
+    try:
+        value = ast.literal_eval(_JsonConstants().visit(ast.parse(text, mode="eval")))
+        check_bounds(value)  # the text may come from a host
+    except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError, FilterError):
+        return None
+    return value if isinstance(value, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any
 
 
 def _type_name(value: Any) -> str:

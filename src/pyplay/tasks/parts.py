@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec, TypeAlias, TypeVar, cast
 
-from pyplay.actions.observed import ObservedRemote
+from pyplay.actions.base import ObservedRemote
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.keywords import FalseCondition, first_false
 

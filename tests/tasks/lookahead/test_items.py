@@ -24,7 +24,7 @@ from pyplay.diagnostics.model import Origin
 from pyplay.playbook.model import LoopControl, Task, TaskKind
 from pyplay.shipping.session import CallHeld, PipelinePlace, RunnerSession
 from pyplay.tasks.lookahead.guard import TIMESTAMP_LAG_NS
-from pyplay.tasks.lookahead.rules import may_send_items_ahead
+from pyplay.tasks.lookahead.items import may_send_items_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,8 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import REQUEST_KEY, ActionRefused
-from pyplay.actions.local.computed_names import value_to_store
-from pyplay.actions.local.group_names import refuse_host_names
+from pyplay.actions.local.computed_names import refuse_host_names, value_to_store
 from pyplay.actions.options import Options, strings
 from pyplay.source.shapes import is_scope_name
 from pyplay.variables.hostvars import names_only_a_group

@@ -1,11 +1,14 @@
-"""Check the variables that `set_fact` and `add_host` set under names that the task does not spell out."""
+"""Check the names of variables and groups that `set_fact`, `add_host` and `group_by` do not spell out."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.actions.base import ActionFailed
+from pyplay.inventory.model import INVALID_IN_GROUP_NAMES
 from pyplay.source.reads import with_computed_name
 from pyplay.source.text import Trusted
+from pyplay.variables.hostvars import HostVars
 from pyplay.variables.trust import resolve_tracking_data
 
 if TYPE_CHECKING:
@@ -26,3 +29,21 @@ async def value_to_store(call: ActionCall, name: Any, value: Any, raw_name: Any 
         return value
     raws = [call.task.args[key] for key in _MAPPINGS if key in call.task.args] if raw_name is None else [raw_name]
     return value if raws and not (await call.render(resolve_tracking_data, raws, call.templar))[1] else guarded
+
+
+async def refuse_host_names(call: ActionCall, option: str, groups: list[str], member: str) -> None:
+    """Raise ActionFailed if data gave one of `groups` the name of a host other than their new `member`.
+
+    The group would replace that host in patterns such as `localhost` and `all:!db1`.
+    """
+    hosts = call.templar.scope.get("hostvars")
+    if not isinstance(hosts, HostVars):
+        return
+    spellings = (name for group in groups for name in (group, INVALID_IN_GROUP_NAMES.sub("_", group)))
+    name = next((name for name in spellings if name != member and name in hosts), None)
+    raw = call.task.args.get(option, call.args.get(option))
+    if name is not None and (await call.render(resolve_tracking_data, raw, call.templar))[1]:
+        raise ActionFailed(
+            f"the group name '{name}' comes from a result or a fact, and is the name of another host. Give the "
+            "group a prefix, as in `os_{{ ansible_facts.os_family }}`"
+        )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.actions.base import REQUEST_KEY, ActionFailed
-from pyplay.actions.local.group_names import refuse_host_names
+from pyplay.actions.local.computed_names import refuse_host_names
 from pyplay.actions.options import Options, strings
 
 if TYPE_CHECKING:

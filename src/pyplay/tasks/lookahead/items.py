@@ -4,8 +4,8 @@ This saves one round trip per item. The calls form a *pipeline*, which the host 
 item's place in the pipeline (see `pipelines`). Results are also processed in order, so the user cannot observe a
 difference.
 
-An item is sent ahead only if it cannot depend on an earlier result. The module `rules` checks the task statically. In
-addition, evaluating the item raises `NotAhead` as soon as the item does one of these things:
+An item is sent ahead only if it cannot depend on an earlier result. `may_send_items_ahead` checks the task statically.
+In addition, evaluating the item raises `NotAhead` as soon as the item does one of these things:
 
 - It reads the registered variable.
 - It calls a lookup.
@@ -20,19 +20,24 @@ import asyncio
 from collections import deque
 from contextlib import aclosing
 from itertools import count
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.item_run import ItemOutcome, LoopState
 from pyplay.tasks.lookahead.guard import NotAhead, is_ahead, with_guarded_names
 from pyplay.tasks.lookahead.pipelines import CallPosition, Pipeline
-from pyplay.tasks.lookahead.rules import may_send_items_ahead
+from pyplay.tasks.loops import has_loop
+from pyplay.tasks.projections import reads_own_result
 from pyplay.tasks.task_run import Outcomes, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from pyplay.config.settings import Settings
+    from pyplay.playbook.model import Task
     from pyplay.tasks.loops import Loop
 
 WINDOW = 16
@@ -40,6 +45,29 @@ WINDOW = 16
 
 _SHORT_LOOP_SIZE = 2
 """Items are sent ahead only in loops that have more items than this."""
+
+
+_RESTRICTING_KEYWORDS = tuple(row for row in TASK_FIELDS if "items_ahead" not in row.allows)
+_restricting_values = attrgetter(*(row.field for row in _RESTRICTING_KEYWORDS))
+
+
+def may_send_items_ahead(task: Task, settings: Settings) -> bool:
+    """Whether the task calls one module once, and none of its keywords forbids sending its items ahead."""
+    return bool(traits_of(task.resolved_action).ahead) and _never_waits(task, settings)
+
+
+def may_run_synchronously(task: Task, settings: Settings) -> bool:
+    """Whether `task` needs no host and has no loop, so that only a lookup could make it wait."""
+    return traits_of(task.resolved_action).computes and not has_loop(task) and _never_waits(task, settings)
+
+
+def _never_waits(task: Task, settings: Settings) -> bool:
+    """Whether no keyword of `task` makes an item wait for anything but its own call."""
+    for row, value in zip(_RESTRICTING_KEYWORDS, _restricting_values(task), strict=True):
+        if value is not None and value != () and not row.harmless(value):
+            return False
+    has_plain_register = task.register is None or isinstance(task.register, str)
+    return not settings.task_timeout and has_plain_register and not reads_own_result(task)
 
 
 @dataclass(slots=True)
