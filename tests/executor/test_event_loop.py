@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pyplay.executor import event_loop
+from pyplay.executor import worker
 
 
 @pytest.mark.parametrize(("continued", "expected"), [(True, "answered"), (False, "timed out")])
@@ -17,7 +17,7 @@ def test_a_time_limit_does_not_run_out_during_a_suspension(monkeypatch, expected
     async def go() -> str:
         try:
             async with asyncio.timeout(600):
-                monkeypatch.setattr(event_loop, "time", SimpleNamespace(monotonic=lambda: time.monotonic() + 3600))
+                monkeypatch.setattr(worker, "time", SimpleNamespace(monotonic=lambda: time.monotonic() + 3600))
                 if continued:
                     signal.raise_signal(signal.SIGCONT)
                 for _ in range(3):
@@ -28,7 +28,7 @@ def test_a_time_limit_does_not_run_out_during_a_suspension(monkeypatch, expected
 
     before = signal.getsignal(signal.SIGCONT)
     try:
-        with asyncio.Runner(loop_factory=event_loop.SuspendableLoop) as runner:
+        with asyncio.Runner(loop_factory=worker.SuspendableLoop) as runner:
             assert runner.run(go()) == expected
     finally:
         signal.signal(signal.SIGCONT, before)

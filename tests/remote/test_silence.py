@@ -50,7 +50,7 @@ def fall_silent(session) -> None:
     session._write = lambda _data: None
 
 
-async def start_lane(client, session, folder: Path, line: str):
+async def start_pipeline(client, session, folder: Path, line: str):
     """Start `line`, with a call sent ahead that would make the file `ahead`. Return the calls and their answers."""
     calls = [shell(client, folder, line), shell(client, folder, "touch ahead")]
     answers = asyncio.gather(session.send(calls[0], HEAD), session.send(calls[1], AHEAD), return_exceptions=True)
@@ -64,7 +64,7 @@ def test_a_command_outlives_its_controller_and_nothing_follows_it(tmp_path: Path
 
     async def go() -> None:
         async with started() as (client, session):
-            _, answers = await start_lane(client, session, tmp_path, line)
+            _, answers = await start_pipeline(client, session, tmp_path, line)
             if how == "closed":
                 session.detach()
             else:
@@ -99,7 +99,7 @@ def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str)
         async with started() as (client, session):
             session._timer.cancel()
             line = f"touch began; {shell_wait('go')}; sleep 1.2"  # long enough to count as silence
-            _, results = await start_lane(client, session, tmp_path, line)
+            _, results = await start_pipeline(client, session, tmp_path, line)
             if controller == "gone":
                 fall_silent(session)
             elif controller == "was suspended":

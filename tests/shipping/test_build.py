@@ -15,7 +15,6 @@ from hosts import OLDEST_AND_NEWEST, builder, write_module
 
 import pyplay.remote
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.imports import Import, find_imports
 from pyplay.shipping.module_text import find_options, find_style
 from pyplay.shipping.payload import runner_payload
@@ -318,11 +317,3 @@ def test_only_code_shows_that_a_module_starts_programs(tmp_path: Path, source: b
 
 def _is_text(line: ast.stmt) -> bool:
     return isinstance(line, ast.Expr) and isinstance(line.value, ast.Constant) and isinstance(line.value.value, str)
-
-
-def test_a_builder_may_have_more_packages(tmp_path: Path) -> None:
-    write_module(tmp_path / "theirs", "thing.py", "")
-    write_module(tmp_path / "lib", "m.py", "import ns.plugins.thing\n")
-    search = ModuleSearch(None, module_path=[str(tmp_path / "lib")])
-    module = ModuleBuilder(search, packages={"ns.plugins": [tmp_path / "theirs"]}).build("m")
-    assert [part.path for part in module.parts] == ["ns/__init__.py", "ns/plugins/__init__.py", "ns/plugins/thing.py"]

@@ -105,7 +105,7 @@ def test_a_breach_of_the_protocol_ends_the_call_with_its_reason(tmp_path: Path, 
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 600_000
 
 
-def test_the_first_call_of_a_lane_cannot_be_barred(tmp_path: Path) -> None:
+def test_the_first_call_of_a_pipeline_cannot_be_barred(tmp_path: Path) -> None:
     with pytest.raises(RunnerError, match="BARRED of call 1"):
         call_it(tmp_path, "called()\nout(frame(BARRED, 1))", PipelinePlace(1))
 

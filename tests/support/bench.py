@@ -144,7 +144,7 @@ class Bench:
         context = TaskContext(
             options=self.options, settings=self.settings, variables=self, vault=None, plays={1: self.play}, evaluator=Evaluator(),
             remote=lambda request: TaskRemote(request, context, means),
-            emit=self.emitted.append, prompter=self.prompter, sleep=sleep,
+            names=self.builder.search, emit=self.emitted.append, prompter=self.prompter, sleep=sleep,
         )  # fmt: skip
         results, gate = [], LoopGate(self.settings)
         try:

@@ -158,6 +158,6 @@ async def until(condition: object, seconds: float = 10) -> bool:
     return bool(condition())
 
 
-async def call_in_lane(client: RunnerClient, module: Any, args: Any, place: PipelinePlace) -> Any:
-    """Return the answer to a call that has `place` in a lane."""
+async def call_in_pipeline(client: RunnerClient, module: Any, args: Any, place: PipelinePlace) -> Any:
+    """Return the answer to a call that has `place` in a pipeline."""
     return await (await client.session()).send(client.prepare(module, args), place)

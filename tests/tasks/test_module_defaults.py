@@ -10,7 +10,8 @@ import pytest
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
 from pyplay.playbook.model import Task
-from pyplay.tasks.module_defaults import BuiltinNames, defaults_of
+from pyplay.shipping.search import ModuleSearch
+from pyplay.tasks.module_defaults import defaults_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -68,4 +69,4 @@ def test_inner_defaults_replace_outer_ones(levels: list[dict[str, Any]], expecte
 
 def test_builtin_modules_are_known_by_both_names() -> None:
     levels = {"file": {"x": 1}}, {"ansible.builtin.file": {"y": 1}}
-    assert found(*levels, action="ansible.builtin.file", names=BuiltinNames()) == {"y": 1}
+    assert found(*levels, action="ansible.builtin.file", names=ModuleSearch(None)) == {"y": 1}

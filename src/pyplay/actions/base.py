@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Task
     from pyplay.shipping.result import CallResult
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.templar import Templar
 
@@ -101,7 +101,7 @@ class Remote(Protocol):
         check_mode: bool | None = None,
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
-    ) -> dict[str, Any]:
+    ) -> Result:
         """Run the module `name` on the host with the rendered `args`, and return its result.
 
         The environment, become settings, module search path and timeout come from the task. Raises HostUnreachable,
@@ -119,7 +119,7 @@ class Remote(Protocol):
         """
         ...
 
-    async def accept(self, answer: CallResult) -> dict[str, Any]:
+    async def accept(self, answer: CallResult) -> Result:
         """Return the result of a module that the action ran by itself, within the limits for this host's results.
 
         Raises RunnerError.
@@ -128,7 +128,7 @@ class Remote(Protocol):
 
     async def raw(
         self, command: str, *, executable: str | None = None, stdin: bytes = b"", terminal: bool = False
-    ) -> dict[str, Any]:
+    ) -> Result:
         """Run a shell command line on the host, without using Python there. Return `rc`, `stdout` and `stderr`.
 
         With `terminal`, it runs on one if the setting `use_tty` applies. All its output is then in `stdout`.
@@ -197,6 +197,6 @@ class Action(Protocol):
     To fail the task, an action returns `failed: True` or raises `ActionFailed`.
     """
 
-    def __call__(self, call: ActionCall) -> Awaitable[dict[str, Any]]:
+    def __call__(self, call: ActionCall) -> Awaitable[Result]:
         """Run the action for one host and item."""
         ...

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, ObservedRemote
@@ -15,7 +16,7 @@ from pyplay.source import inputs
 from pyplay.source.blocking import require_thread
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterable
+    from collections.abc import Iterable
 
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
@@ -72,7 +73,7 @@ async def run(call: ActionCall) -> Result:
     path = search(call, "files", src)
     if inputs.is_dir(path):
         return await _TreeCopy(call, path, src).copy()
-    content = await call.render(_read, call, path, boolean(args, "decrypt", default=True))
+    content = await call.render(partial(read_content, call, path, decrypt=boolean(args, "decrypt", default=True)))
     return await _put(call, content, name=os.path.basename(path), source=path)  # noqa: PTH119  # plain strings
 
 
@@ -89,11 +90,6 @@ def _check_args(args: dict[str, Any]) -> None:
         raise ActionFailed("can not use content with a dir as dest")
 
 
-# `call.render` passes only positional arguments
-def _read(call: ActionCall, path: str, decrypt: bool) -> Content:  # noqa: FBT001
-    return read_content(call, path, decrypt=decrypt)
-
-
 def _encode_content(content: Any) -> bytes:
     """Return the `content` option as bytes. As in Ansible, mappings and lists become ASCII JSON."""
     if isinstance(content, bytes):
@@ -105,15 +101,13 @@ def _encode_content(content: Any) -> bytes:
     return serialized.encode("utf-8", "surrogateescape")
 
 
-async def _put(call: ActionCall, content: Content, *, name: str, source: str) -> dict[str, Any]:
+async def _put(call: ActionCall, content: Content, *, name: str, source: str) -> Result:
     """Send the checksum to the host, which requests the content if its file differs."""
     args = with_mode({key: value for key, value in call.args.items() if key not in _CONTROLLER_OPTIONS}, source)
     return await put_content(call, args, content, name=name, source=source)
 
 
-async def put_content(
-    call: ActionCall, args: dict[str, Any], content: Content, *, name: str, source: str
-) -> dict[str, Any]:
+async def put_content(call: ActionCall, args: dict[str, Any], content: Content, *, name: str, source: str) -> Result:
     """Run the copy module, which requests `content` only if the host's file differs.
 
     `name` is the file name to use if `dest` is a directory. `source` is the source's name in the result and the diff.
@@ -152,7 +146,7 @@ class _TreeCopy:
         self._directories: list[LocalPath] = []
         self._parents: set[str] = set()
 
-    async def copy(self) -> dict[str, Any]:
+    async def copy(self) -> Result:
         """Copy the tree; directories first, then files concurrently."""
         await self._call.render(self._walk)
         if len(self._directories) == 1 and not (self._files or self._links):
@@ -161,8 +155,8 @@ class _TreeCopy:
             directories, files = await self._copy_in_batches()
         else:
             directories = [await self._make_directory(entry) for entry in self._directories]
-            files = await self._gather(self._copy_file(entry) for entry in self._files)
-        links = await self._gather(self._copy_link(entry) for entry in self._links)
+            files = await asyncio.gather(*map(self._copy_file, self._files))
+        links = await asyncio.gather(*map(self._copy_link, self._links))
         results = [*directories, *files, *links]
         failed = next((result for result in results if result.get("failed")), None)
         if failed is not None:
@@ -194,9 +188,9 @@ class _TreeCopy:
         known = await batches.copy_files(self._files)
         if all(known):
             return directories, [result for result in known if result]
-        return directories, await self._gather(map(file_result, self._files, known))
+        return directories, await asyncio.gather(*map(file_result, self._files, known))
 
-    def _leaf_results(self, results: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    def _leaf_results(self, results: list[Result]) -> list[Result]:
         """Return the results of the directories that have no subdirectories. The root is left out."""
         names = [entry.relative_path for entry in self._directories]
         return [
@@ -259,7 +253,7 @@ class _TreeCopy:
     def _remote_path(self, entry: LocalPath) -> str:
         return os.path.join(self._root, entry.relative_path) if entry.relative_path else self._root.rstrip("/") or "/"  # noqa: PTH118  # text for another host
 
-    async def _make_directory(self, entry: LocalPath) -> dict[str, Any]:
+    async def _make_directory(self, entry: LocalPath) -> Result:
         args = self._attributes()
         if (mode := self._directory_mode(entry)) is not None:
             args["mode"] = mode
@@ -278,22 +272,19 @@ class _TreeCopy:
         left_out = (*_CONTROLLER_OPTIONS, "checksum", "directory_mode")
         return {key: value for key, value in self._call.args.items() if key not in left_out}
 
-    async def _copy_file(self, entry: LocalPath) -> dict[str, Any]:
+    async def _copy_file(self, entry: LocalPath) -> Result:
         async with self._limit:
-            content = await self._call.render(_read, self._call, entry.path, self._decrypt)
+            content = await self._call.render(partial(read_content, self._call, entry.path, decrypt=self._decrypt))
             args = with_mode({**self._file_args(), "dest": self._remote_path(entry)}, entry.path)
             return await put_content(self._call, args, content, name="", source=entry.path)
 
-    async def _copy_link(self, entry: LocalPath) -> dict[str, Any]:
+    async def _copy_link(self, entry: LocalPath) -> Result:
         async with self._limit:
             args = {**self._attributes(), "src": inputs.readlink(entry.path), "path": self._remote_path(entry)}
             return await self._call.remote.module("file", {**args, "state": "link", "force": True, "follow": False})
 
     def _attributes(self) -> dict[str, Any]:
         return {key: self._call.args[key] for key in _ATTRIBUTE_OPTIONS if key in self._call.args}
-
-    async def _gather(self, calls: Iterable[Awaitable[dict[str, Any]]]) -> list[dict[str, Any]]:
-        return list(await asyncio.gather(*calls))
 
 
 def _parents(paths: Iterable[str]) -> set[str]:

@@ -144,10 +144,7 @@ class _IncomingFile:
     def write(self, data: bytes) -> None:
         """Write the next chunk. Raises ActionFailed on failure."""
         try:
-            if self._stream is None:
-                self._open()
-            if self._stream is not None:
-                self._stream.write(data)
+            self._opened().write(data)
         except OSError as error:
             raise ActionFailed(f"cannot write {self._target}: {error.strerror or error}") from error
         self._digest.update(data)
@@ -166,13 +163,10 @@ class _IncomingFile:
     def commit(self) -> None:
         """Move the file into place, creating it first if it is empty. Raises ActionFailed."""
         try:
-            if self._stream is None:
-                self._open()
-            if self._stream is not None:
-                self._stream.close()
-                os.chmod(self._name, _mode_for(self._target))  # noqa: PTH101  # a temporary file that pyplay created
-                os.replace(self._name, self._target)  # noqa: PTH105  # a plain string from mkstemp
-                self._name = ""
+            self._opened().close()
+            os.chmod(self._name, _mode_for(self._target))  # noqa: PTH101  # a temporary file that pyplay created
+            os.replace(self._name, self._target)  # noqa: PTH105  # a plain string from mkstemp
+            self._name = ""
         except OSError as error:
             raise ActionFailed(f"cannot write {self._target}: {error.strerror or error}") from error
 
@@ -183,10 +177,12 @@ class _IncomingFile:
         if self._name:
             Path(self._name).unlink(missing_ok=True)
 
-    def _open(self) -> None:
-        self._target.parent.mkdir(parents=True, exist_ok=True)
-        descriptor, self._name = tempfile.mkstemp(prefix=".pyplay-", dir=self._target.parent)
-        self._stream = os.fdopen(descriptor, "wb")
+    def _opened(self) -> BinaryIO:
+        if self._stream is None:
+            self._target.parent.mkdir(parents=True, exist_ok=True)
+            descriptor, self._name = tempfile.mkstemp(prefix=".pyplay-", dir=self._target.parent)
+            self._stream = os.fdopen(descriptor, "wb")
+        return self._stream
 
 
 def _mode_for(target: Path) -> int:

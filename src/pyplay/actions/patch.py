@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import read_content, search
@@ -28,10 +29,6 @@ async def run(call: ActionCall) -> Result:
         path = search(call, "files", str(src))
     except ActionFailed as error:
         raise ActionFailed(error.msg, changed=False) from error
-    content = await call.render(_read_patch, call, path)
+    content = await call.render(partial(read_content, call, path, decrypt=True))
     module_args = {**call.args, "_content": _BLOB_NAME}
     return await call.remote.module(name, module_args, blobs={_BLOB_NAME: content.source}, main=True)
-
-
-def _read_patch(call: ActionCall, path: str) -> Any:
-    return read_content(call, path, decrypt=True)

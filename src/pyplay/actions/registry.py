@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, cast
 
 from pyplay.actions.normal import run as run_module
 from pyplay.playbook.action_table import ShortNames, traits_of
@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable
 
     from pyplay.actions.base import Action, ActionCall
+    from pyplay.source.shapes import Result
 
 
 ACTIONS = ShortNames(lambda row: row.file)
@@ -31,7 +32,7 @@ def action_of(name: str) -> Action:
     """Return the action to run for the module called `name`. If that is blocked, the action raises PlaybookError."""
     action = find_action(name) or run_module
 
-    def run(call: ActionCall) -> Awaitable[dict[str, Any]]:
+    def run(call: ActionCall) -> Awaitable[Result]:
         read_reject_list(call.settings.plugin_filters_cfg).check(name, origin=call.task.origin)
         return action(call)
 

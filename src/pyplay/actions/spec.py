@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import pyplay.remote.module_utils.options as host_code
 from pyplay.startup.dataclass import dataclass
@@ -13,30 +13,7 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import ModuleOptions
 
 _host_side = cast("Any", host_code)  # code for hosts has no full types
-
-
-class Fault(Protocol):
-    """One error in the arguments. `option` is the dotted name, as in `rules[0].port`."""
-
-    @property
-    def code(self) -> str:
-        """A stable identifier for the kind of error, such as `unknown-option`."""
-        ...
-
-    @property
-    def option(self) -> str:
-        """The dotted name of the option, "" for the call as a whole."""
-        ...
-
-    @property
-    def message(self) -> str:
-        """The error, in one sentence."""
-        ...
-
-    @property
-    def help(self) -> str:
-        """The suggested fix, or "" if there is none."""
-        ...
+Fault = host_code.Fault
 
 
 @dataclass(frozen=True, slots=True)

@@ -141,8 +141,7 @@ class OptionTables:
         role = None if task.action.startswith(BUILTIN_PREFIX) else task.role
         key = (task.action, role.path if role else None)
         if key not in self._tables:
-            role_paths = [role.path, *(parent.path for parent in role.parents)] if role else []
-            self._tables[key] = self._find_table(module_name(task), task, role_paths)
+            self._tables[key] = self._find_table(module_name(task), task, task.role_paths if role else ())
         return self._tables[key]
 
     def finishes(self, task: Task) -> bool:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from typing import TYPE_CHECKING
 
 from pyplay.actions.files import read_content, search
 from pyplay.actions.normal import module_name
@@ -26,10 +27,5 @@ async def run(call: ActionCall) -> Result:
         return await call.remote.module(name, args, main=True)
     path = search(call, "files", str(args["src"]))
     decrypt = boolean(args, "decrypt", default=True)
-    content = await call.render(_read_archive, call, path, decrypt)
+    content = await call.render(partial(read_content, call, path, decrypt=decrypt))
     return await call.remote.module(name, args, blobs={"src": content.source}, main=True)
-
-
-# `call.render` passes only positional arguments
-def _read_archive(call: ActionCall, path: str, decrypt: bool) -> Any:  # noqa: FBT001
-    return read_content(call, path, decrypt=decrypt)

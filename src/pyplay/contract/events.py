@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.contract.executor import StopState
     from pyplay.contract.messages import Activity, ItemResult, JobReport, TaskResult
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.source.shapes import JsonObject, ModuleOptions
 
     Prepare = Callable[[Any], Any]
 
@@ -198,7 +198,7 @@ class Include(Event):
 
     path: str
     hosts: tuple[str, ...]
-    label: Any
+    label: object
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -232,7 +232,7 @@ class Notification(Event):
 class Prompt(Event):
     """The user is about to be prompted. `entry` is the unrendered entry of `vars_prompt`."""
 
-    entry: Mapping[str, Any]
+    entry: JsonObject
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -269,7 +269,7 @@ class RunEnd(Event):
     """
 
     stats: Mapping[str, HostStats]
-    custom: Mapping[str, Any]
+    custom: JsonObject
     interrupted: Sequence[InterruptedTask] = ()
 
 

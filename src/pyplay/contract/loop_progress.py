@@ -7,7 +7,7 @@ in the list as it is evaluated now.
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, cast
 
 from pyplay.startup.dataclass import dataclass
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import ItemResult
 
 
-def digest(item: Any) -> str:
+def digest(item: object) -> str:
     """Return a digest of a loop item's value. The order of a mapping's keys does not count."""
     import json  # noqa: PLC0415  # the controller needs these only to resume
     from hashlib import blake2s  # noqa: PLC0415
@@ -29,8 +29,8 @@ def digest(item: Any) -> str:
     return blake2s(text.encode(), digest_size=8).hexdigest()
 
 
-def _as_json(value: object) -> Any:
-    return sorted(map(repr, cast("set[Any]", value))) if isinstance(value, set | frozenset) else repr(value)
+def _as_json(value: object) -> str | list[str]:
+    return sorted(map(repr, cast("set[object]", value))) if isinstance(value, set | frozenset) else repr(value)
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Literal
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from pyplay.source.shapes import ResultView
+    from pyplay.source.shapes import JsonObject, ResultView
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,11 +166,11 @@ class TaskResult:
     store: dict[str, dict[str, dict[str, Any]]] = field(default_factory=dict[str, dict[str, dict[str, Any]]])
     notify: tuple[str, ...] = ()
     includes: tuple[IncludeCall, ...] = ()
-    add_hosts: tuple[dict[str, Any], ...] = ()
-    add_groups: tuple[dict[str, Any], ...] = ()
+    add_hosts: tuple[JsonObject, ...] = ()
+    add_groups: tuple[JsonObject, ...] = ()
     stats: tuple[dict[str, Any], ...] = ()  # set_stats calls
     any_errors_fatal: bool = False
-    debugger: Any = None
+    debugger: object = None
     looped: bool = False
     label: Any = None
     diff: bool = False  # whether to show the result's diff

@@ -5,7 +5,7 @@ The keys and their meanings match Ansible's registered results.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 NO_TRACEBACK = "(traceback unavailable)"
 
 
-def skipped(false_condition: Any) -> dict[str, Any]:
+def skipped(false_condition: object) -> Result:
     """Return the result of a task (or item) whose `when` did not hold."""
     shown = str(false_condition) if isinstance(false_condition, str) else false_condition
     return {
@@ -27,17 +27,17 @@ def skipped(false_condition: Any) -> dict[str, Any]:
     }
 
 
-def failure(msg: str, **more: Any) -> dict[str, Any]:
+def failure(msg: str, **more: object) -> Result:
     """Return the result of a task that failed before or outside its module."""
     return {"failed": True, "changed": False, "msg": msg, "exception": NO_TRACEBACK, **more}
 
 
-def unreachable(msg: str) -> dict[str, Any]:
+def unreachable(msg: str) -> Result:
     """Return the result of a task whose host could not be reached."""
     return {"unreachable": True, "failed": False, "changed": False, "msg": msg, "exception": NO_TRACEBACK}
 
 
-def add_standard_keys(result: Result) -> dict[str, Any]:
+def add_standard_keys(result: Result) -> Result:
     """Add the standard keys to `result` in place: failed, changed, and the lines of stdout and stderr."""
     if "failed" not in result:
         result["failed"] = result.get("rc") not in (None, 0, "0")
@@ -76,12 +76,12 @@ def fail_condition(result: Result, keyword: str, problem: str) -> None:
     result.update({"failed": True, f"{keyword}_result": problem, "exception": NO_TRACEBACK})
 
 
-def without_internal_keys(result: ResultView) -> dict[str, Any]:
+def without_internal_keys(result: ResultView) -> Result:
     """Return the part of a result that `register` stores, which excludes the internal `_ansible_*` keys."""
     return {key: value for key, value in result.items() if not key.startswith("_ansible_")}
 
 
-def empty_loop() -> dict[str, Any]:
+def empty_loop() -> Result:
     """Return the result of a loop without items."""
     reason = "No items in the list"
     return {
@@ -94,7 +94,7 @@ def empty_loop() -> dict[str, Any]:
     }
 
 
-def combine_items(results: Sequence[dict[str, Any]]) -> dict[str, Any]:
+def combine_items(results: Sequence[Result]) -> Result:
     """Combine the item results, in order, into the result of the whole loop."""
     loop_result: Result = {
         "results": [without_internal_keys(result) for result in results],

@@ -25,7 +25,7 @@ KEYWORD_ERROR_PREFIX = "Error processing keyword '{}':"
 """The prefix of the error message for a keyword. Users' scripts match on this text."""
 
 
-def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
+def resolve_keyword(templar: Templar, raw: object, keyword: str) -> Any:
     """Render a keyword's value. Raises AuthorError with the keyword prefixed to its message."""
     try:
         return templar.resolve(raw)
@@ -33,7 +33,7 @@ def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
         raise error.with_prefix(KEYWORD_ERROR_PREFIX.format(keyword)) from error
 
 
-def truth(value: Any, keyword: str, origin: Origin | None = None) -> bool:
+def truth(value: object, keyword: str, origin: Origin | None = None) -> bool:
     """Convert the rendered value of a boolean keyword. None and the empty string are false.
 
     Raises PlaybookError if the value is not a boolean. The error names `keyword`, and points at `origin` if `value` has
@@ -54,7 +54,7 @@ def number(value: Any, keyword: str, origin: Origin | None = None) -> float:
     raise PlaybookError.of("not-number", f"{keyword} is not a number: {value!r}", origin_of(value) or origin)
 
 
-def author_failure(error: AuthorError) -> dict[str, Any]:
+def author_failure(error: AuthorError) -> Result:
     """Return a failed result for `error`, a mistake in the playbook. Its location goes into `_ansible_origin`."""
     origins = [d.origin.shown for d in error.diagnostics if d.origin is not None and d.origin.shown]
     place = {"_ansible_origin": origins[0]} if origins else {}

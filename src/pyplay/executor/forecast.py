@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.connection.kinds import SSH_KINDS
+from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.playbook.action_table import traits_of
 from pyplay.templating.syntax import is_template
 
@@ -18,9 +19,6 @@ if TYPE_CHECKING:
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
-
-
-LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "::1"})
 
 
 def actions_of(inputs: WorkerInputs) -> set[str]:
@@ -50,7 +48,7 @@ def will_connect(inputs: WorkerInputs) -> bool:
 def _is_local_play(play: Play) -> bool:
     """Whether a play is only for the controller's own host."""
     is_sequence = isinstance(play.hosts, list | tuple)
-    return all(host in LOCAL_NAMES for host in (cast("list[Any]", play.hosts) if is_sequence else [play.hosts]))
+    return all(host in LOCALHOST_NAMES for host in (cast("list[Any]", play.hosts) if is_sequence else [play.hosts]))
 
 
 def _contacts_host(task: Task) -> bool:

@@ -16,8 +16,8 @@ from pyplay.source import inputs
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.executor.wire import MessageCodec
     from pyplay.templating.secrets import SecretTexts
+    from pyplay.variables.codec import ValueCodec
 
 _BATCH_SECONDS = 0.004
 """How long a message may be delayed, so that later messages can be sent in the same frame."""
@@ -35,7 +35,7 @@ class Outbox:
     def __init__(
         self,
         writer: asyncio.StreamWriter,
-        codec: MessageCodec,
+        codec: ValueCodec,
         secrets: SecretTexts,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import Collections
 from pyplay.diagnostics.model import Origin
+from pyplay.inventory.patterns import select
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.layered import all_lookups
 from pyplay.source import inputs
@@ -147,8 +148,6 @@ class PluginServices:
         )
 
     def _inventory_hostnames(self, pattern: str) -> list[str]:
-        from pyplay.inventory.patterns import select  # noqa: PLC0415  # rarely needed
-
         return [host.name for host in select(self._inventory(), pattern)]
 
     def _read_bytes(self, path: str) -> bytes:

@@ -114,8 +114,7 @@ class WorkerPool:
         message = self._encode(definition)
         self._shared.learn(definition)
         self._definitions.append(message)
-        for worker in self._workers:
-            self._send(worker, message)
+        self._send_to_all(message)
 
     def dispatch(self, work: Round) -> None:
         """Start one task on the round's hosts concurrently."""
@@ -163,15 +162,11 @@ class WorkerPool:
 
     def reset_connection(self, host: str) -> None:
         """Close the host's connections in every worker."""
-        message = self._encode(Reset(host))
-        for worker in self._workers:
-            self._send(worker, message)
+        self._send_to_all(self._encode(Reset(host)))
 
     def cancel(self) -> Sequence[StoppedTask]:
         """Cancel the running tasks on every host, and return what became of them. Ctrl-C ends the wait for that."""
-        message = self._encode(CancelAll())
-        for worker in self._workers:
-            self._send(worker, message)
+        self._send_to_all(self._encode(CancelAll()))
         deadline = time.monotonic() + _CANCEL_SECONDS
         with suppress(KeyboardInterrupt):
             while any(worker.stopped is None for worker in self._workers) and time.monotonic() < deadline:
@@ -191,9 +186,7 @@ class WorkerPool:
         """End the workers. They first stop pyplay's processes on the hosts, so that nothing is left behind."""
         if self._zygote is None:
             return
-        message = self._encode(CloseDown())
-        for worker in self._workers:
-            self._send(worker, message)
+        self._send_to_all(self._encode(CloseDown()))
         self._drain(time.monotonic() + _CLOSE_SECONDS)
         self._workers.clear()
         self._selector.close()
@@ -245,15 +238,17 @@ class WorkerPool:
     def _encode(self, message: Any) -> bytes:
         return frame(self._codec.encode(message))
 
+    def _send_to_all(self, message: bytes) -> None:
+        for worker in self._workers:
+            self._send(worker, message)
+
     def _send(self, worker: _Worker, message: bytes) -> None:
         """Send a message to a worker.
 
         Errors are ignored, because a dead worker is detected when `_read` gets end-of-file.
         """
-        try:
+        with suppress(OSError):
             worker.handle.socket.sendall(message)
-        except OSError:
-            return
 
     def _read(self, worker: _Worker) -> bool:
         """Handle what the worker has sent. Return False if it has exited."""
@@ -266,28 +261,23 @@ class WorkerPool:
     def _handle_message(self, worker: _Worker, message: Any) -> None:
         if isinstance(message, PromptRequest):
             self._prompt_requests.append((worker, message))
-            return
-        if isinstance(message, Bug):
+        elif isinstance(message, Bug):
             worker.bug = message.message
-            return
-        if isinstance(message, Records):
+        elif isinstance(message, Records):
             inputs.view().add_records(message.records)
-            return
-        if isinstance(message, VariablesRead):
+        elif isinstance(message, VariablesRead):
             inputs.variables_read.update(message.names)
-            return
-        if isinstance(message, Secrets):
+        elif isinstance(message, Secrets):
             for text in message.texts:
                 self._secrets.add(text)
-            return
-        if isinstance(message, Stopped):
+        elif isinstance(message, Stopped):
             worker.stopped = message.tasks
-            return
-        if isinstance(message, ItemResult) and message.result.get("changed") is True:
-            worker.running[message.host, message.task_id] = True
-        if isinstance(message, TaskResult):
-            worker.running.pop((message.host, message.task_id), None)
-        self._pending.append(message)
+        else:
+            if isinstance(message, ItemResult) and message.result.get("changed") is True:
+                worker.running[message.host, message.task_id] = True
+            if isinstance(message, TaskResult):
+                worker.running.pop((message.host, message.task_id), None)
+            self._pending.append(message)
 
     def _prompt(self, request: PromptRequest) -> PromptAnswer:
         if request.purpose == "show":

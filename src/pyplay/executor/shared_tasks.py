@@ -9,8 +9,8 @@ from pyplay.executor.wire import Define
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.executor.wire import MessageCodec
     from pyplay.playbook.model import Play, Role, Task
+    from pyplay.variables.codec import ValueCodec
 
 
 class SharedTasks:
@@ -24,7 +24,7 @@ class SharedTasks:
         self,
         tasks: dict[int, Task],
         plays: dict[int, Play],
-        codec: MessageCodec,
+        codec: ValueCodec,
         *,
         on_role: Callable[[str], object] | None = None,
     ) -> None:

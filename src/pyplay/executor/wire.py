@@ -3,32 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Literal, Protocol
+from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Mapping
 
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round
     from pyplay.playbook.model import Role, Task
-
-
-class MessageCodec(Protocol):
-    """Serializes messages, preserving trusted strings, origins, vault values and `omit`. See `variables.codec`."""
-
-    def encode(self, value: Any) -> bytes:
-        """Return `value` as bytes."""
-        ...
-
-    def decode(self, data: bytes) -> Any:
-        """Return the value that `data` holds."""
-        ...
-
-    def learn(self, objects: Iterable[Any]) -> None:
-        """Encode these roles and tasks as their ids from now on. The other process must learn them, too."""
-        ...
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,8 +11,8 @@ lists the kinds.
 Calls run concurrently, up to the option `limit`, and each is answered as soon as it ends. A call ends when its child
 exits, not when its pipes close, because a daemon that the module started may keep them open.
 
-A *lane* is a sequence of calls, for the items of one loop, that the controller sent without waiting for results. The
-calls of a lane run one at a time, in order.
+A *pipeline* is a sequence of calls, for the items of one loop, that the controller sent without waiting for results.
+The calls of a pipeline run one at a time, in order.
 
 Only CANCEL, or SIGTERM to the Runner, stops a running call: its process group gets SIGTERM, and SIGKILL `grace` seconds
 later. If the Runner itself is killed, `watchdog` stops the calls. If the controller is gone, the running calls run to
@@ -58,7 +58,7 @@ CONFIRM_AFTER = 1.0
 MAX_SILENCE = 24 * 3600
 # How often to look, in seconds, whether the rest of a cancelled call's process group has exited.
 GROUP_POLL = 0.05
-# A module that exits with this status blocks its lane, so that the later items of its loop do not start.
+# A module that exits with this status blocks its pipeline, so that the later items of its loop do not start.
 HALT = 93
 # If one of these files changes, a new login could get other groups, limits or rights. A Runner that was started with
 # `become` therefore asks to be replaced.
@@ -122,7 +122,7 @@ class Module:
 class Call:
     """One call of a module, from the arrival of its frame until its result is sent.
 
-    `shipping.session.PipelinePlace` explains `lane` and `follows`. `feed` holds the file content that waits to be
+    `shipping.session.PipelinePlace` explains `pipeline` and `follows`. `feed` holds the file content that waits to be
     written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL. `status` is
     the wait status of its child, once that has exited.
 
@@ -134,7 +134,7 @@ class Call:
         self.number = number
         self.header = header
         self.body = body
-        self.lane = header.get("lane", 0)
+        self.pipeline = header.get("pipeline", 0)
         self.follows = header.get("follows")
         self.parsed_args = None
         self.module = None
@@ -247,7 +247,8 @@ class Runner:
         self.out_size = 0
         self.calls = {}
         self.waiting = []
-        self.blocked_lanes = set()
+        # The pipelines whose later calls must not start.
+        self.blocked = set()
         self.modules = {}
         self.shared_child = None
         # Shared children that were told to exit and have not been reaped yet.
@@ -430,7 +431,7 @@ class Runner:
         elif kind == CHUNK:
             self.feed(number, (MISSING if header.get("missing") else len(body)).to_bytes(4, "big") + body)
         elif kind == PROCEED:
-            self.proceed(header["lane"], header["allowed"])
+            self.proceed(header["pipeline"], header["allowed"])
         elif kind == CLOSE:
             self.end()
         elif kind == CANCEL and not number:
@@ -535,15 +536,15 @@ class Runner:
 
         Two answers mean that a call was not started:
 
-        - BARRED: an earlier call has blocked the lane, or a file that the controller read for the call has changed
+        - BARRED: an earlier call has blocked the pipeline, or a file that the controller read for the call has changed
           since (`are_unchanged`).
         - RENEW: a file in `self.watched` has changed, so a new Runner must take over.
         """
         self.note_silence()
-        busy = {call.lane for call in self.calls.values()} - {0}
+        busy = {call.pipeline for call in self.calls.values()} - {0}
         waiting, self.waiting = self.waiting, []
         for call in waiting:
-            if len(self.calls) >= self.options["limit"] or call.lane in busy:
+            if len(self.calls) >= self.options["limit"] or call.pipeline in busy:
                 self.waiting.append(call)
                 continue
             if call.in_doubt:
@@ -551,20 +552,20 @@ class Runner:
                     call.asked = True
                     self.send(frame(PROCEED, call.number))
                 self.waiting.append(call)
-                busy.add(call.lane)
+                busy.add(call.pipeline)
                 continue
-            if call.follows is not None and (call.lane in self.blocked_lanes or not are_unchanged(call.follows)):
-                self.blocked_lanes.add(call.lane)
+            if call.follows is not None and (call.pipeline in self.blocked or not are_unchanged(call.follows)):
+                self.blocked.add(call.pipeline)
                 self.send(frame(BARRED, call.number))
                 continue
             if file_stamps(self.watched) != self.stamps:
-                self.blocked_lanes.add(call.lane)
+                self.blocked.add(call.pipeline)
                 self.send(frame(RENEW, call.number))
                 continue
             try:
                 self.start(call)
-                if call.lane:
-                    busy.add(call.lane)
+                if call.pipeline:
+                    busy.add(call.pipeline)
             except OSError as error:
                 self.release(call)
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
@@ -575,13 +576,13 @@ class Runner:
             for call in self.waiting:
                 call.in_doubt = call.follows is not None
 
-    def proceed(self, lane, allowed):
-        """Act on the controller's answer to whether the calls that wait in `lane` may start."""
+    def proceed(self, pipeline, allowed):
+        """Act on the controller's answer to whether the calls that wait in `pipeline` may start."""
         for call in self.waiting:
-            if call.lane == lane:
+            if call.pipeline == pipeline:
                 call.in_doubt = call.asked = False
         if not allowed:
-            self.blocked_lanes.add(lane)
+            self.blocked.add(pipeline)
         self.start_waiting()
 
     def start(self, call):
@@ -734,8 +735,8 @@ class Runner:
             return
         out, err = call.pipes[0].take_buffer(), call.pipes[1].take_buffer()
         code = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
-        if code == HALT and call.lane:
-            self.blocked_lanes.add(call.lane)
+        if code == HALT and call.pipeline:
+            self.blocked.add(call.pipeline)
         if code and call.deadline is not None:
             self.send(frame(CANCELLED, call.number))
         else:

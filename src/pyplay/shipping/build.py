@@ -136,16 +136,13 @@ class BuiltModule:
 
 
 class ModuleBuilder:
-    """Builds modules and caches them.
+    """Builds modules and caches them."""
 
-    `packages` maps additional package names that modules may import to the directories that contain them.
-    """
-
-    def __init__(self, search: ModuleSearch, *, packages: dict[str, Sequence[Path]] | None = None) -> None:
+    def __init__(self, search: ModuleSearch) -> None:
         self.search = search
         remote = REMOTE_DIRECTORY
         directories = {PYPLAY_UTILS: [remote / "module_utils"], ANSIBLE_UTILS: [remote / "ansible" / "module_utils"]}
-        self._library = PartLibrary({**directories, **(packages or {})}, search.collections)
+        self._library = PartLibrary(directories, search.collections)
         self._libraries: dict[tuple[str, ...], PartLibrary] = {(): self._library}
         self._module_files: dict[tuple[str, tuple[str, ...], tuple[str, ...]], ModuleFile] = {}
         self._built: dict[ModuleFile, BuiltModule] = {}

@@ -59,7 +59,7 @@ MAX_SHARED_ARGS = 1 << 14
 MAX_RENEWALS = 8  # give up after this many Runners in a row report being stale
 STARTUP_VARIABLES = ("LD_", "PYTHON")  # prefixes of variables that take effect only in a new process
 _SMALL_COPIES = -1
-"""The lane in which the files of a tree wait for the shared child, which is faster than a fork for each."""
+"""The pipeline in which the files of a tree wait for the shared child, which is faster than a fork for each."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +82,20 @@ class AsyncJob:
 
 
 class RunnerClient:
-    """Runs modules on one host, as one user and under one Python interpreter. Calls may be made concurrently."""
+    """Runs modules on one host, as one user and under one Python interpreter. Calls may be made concurrently.
+
+    Args:
+        connection: The connection to the host.
+        become: How to become another user, or None to stay the login user.
+        interpreter: The value of ansible_python_interpreter. None or a value such as `auto` asks for discovery.
+        host: The host's name, for messages.
+        address: The host's address, for messages.
+        timeout: The time limit in seconds for becoming the user and starting Python.
+        candidates: The Pythons that discovery tries, in order.
+        share: Whether small built-in modules may reuse one process on the host, instead of forking for each call.
+        limits: The limits on silence and output.
+        shell: The command line of the shell that starts Python, such as `/bin/bash -l`.
+    """
 
     def __init__(
         self,
@@ -90,16 +103,15 @@ class RunnerClient:
         become: BecomeOptions | None,
         interpreter: str | None,
         *,
-        host: str,
-        address: str,
+        host: str = "",
+        address: str = "",
         timeout: float = START_TIMEOUT,
         candidates: Sequence[str] = CANDIDATES,
         share: bool = True,
         limits: SessionLimits = LIMITS,
         shell: str = DEFAULT_SHELL,
     ) -> None:
-        self._shell = shell
-        self._connection = connection
+        self.connection, self._shell = connection, shell
         self._share, self._limits = share, limits
         self._become = become
         self._requested_interpreter, self._candidates = interpreter, candidates
@@ -111,54 +123,15 @@ class RunnerClient:
         self._outdated: RunnerSession | None = None  # a Runner that must be replaced before the next call
         self._closing_tasks: set[asyncio.Task[None]] = set()
 
-    @property
-    def connection(self) -> Connection:
-        """The connection that carries this Runner's calls."""
-        return self._connection
-
     @classmethod
     async def start(
-        cls,
-        connection: Connection,
-        become: BecomeOptions | None = None,
-        interpreter: str | None = None,
-        *,
-        host: str = "",
-        address: str = "",
-        timeout: float = START_TIMEOUT,  # noqa: ASYNC109  # a timeout is reported as a pyplay error
-        candidates: Sequence[str] = CANDIDATES,
-        share: bool = True,
-        limits: SessionLimits = LIMITS,
-        shell: str = DEFAULT_SHELL,
+        cls, connection: Connection, become: BecomeOptions | None = None, interpreter: str | None = None, **options: Any
     ) -> RunnerClient:
-        """Start a Runner on a host, and return its client.
+        """Start a Runner on a host, and return its client. The arguments are those of the class.
 
         Raises BecomeError, HostUnreachable, or RunnerError if the host has no usable Python.
-
-        Args:
-            connection: The connection to the host.
-            become: How to become another user, or None to stay the login user.
-            interpreter: The value of ansible_python_interpreter. None or a value such as `auto` asks for discovery.
-            host: The host's name, for messages.
-            address: The host's address, for messages.
-            timeout: The time limit in seconds for becoming the user and starting Python.
-            candidates: The Pythons that discovery tries, in order.
-            share: Whether small built-in modules may reuse one process on the host, instead of forking for each call.
-            limits: The limits on silence and output.
-            shell: The command line of the shell that starts Python, such as `/bin/bash -l`.
         """
-        client = cls(
-            connection,
-            become,
-            interpreter,
-            host=host,
-            address=address,
-            timeout=timeout,
-            candidates=candidates,
-            share=share,
-            limits=limits,
-            shell=shell,
-        )
+        client = cls(connection, become, interpreter, **options)
         client._session = await client._start_runner()
         return client
 
@@ -244,7 +217,7 @@ class RunnerClient:
         if self._share and not environment and job is None and _may_share(module, args, len(encoded)):
             options["shared"] = True
             if module.name == "copy" and isinstance(size := args.get("_size"), int) and size <= MAX_ATTACHED_BLOB:
-                options["lane"] = _SMALL_COPIES
+                options["pipeline"] = _SMALL_COPIES
         elif terminal and job is None:
             options["tty"] = True
         if "fresh" in options or module.style not in ("pyplay", "python"):
@@ -272,7 +245,7 @@ class RunnerClient:
             except RunnerStale:
                 refusals += 1
                 await self.replace_stale(session, refusals)
-            except CallHeld:  # the Runner has ended while the call waited in its lane, and `send` will say so
+            except CallHeld:  # the Runner has ended while the call waited in its pipeline, and `send` will say so
                 continue
 
     async def replace_stale(self, session: RunnerSession, refusals: int) -> None:
@@ -320,11 +293,11 @@ class RunnerClient:
             argv = with_arguments(self._shell, "-c", f"exec {command_line(argv, 'sh')}")
         # On a distant host, send the Runner's source at once. Waiting to learn whether the host can use our bytecode
         # would cost a round trip.
-        is_distant = self._connection.has_high_latency
+        is_distant = self.connection.has_high_latency
         early_payload = runner_payload() if is_distant else b""
         try:
             started = await start_program(
-                self._connection, self._become, argv, marker=marker, first=early_payload, timeout=self._timeout
+                self.connection, self._become, argv, marker=marker, first=early_payload, timeout=self._timeout
             )
         except NotStarted as error:
             if hit_process_limit(error.output):

@@ -83,16 +83,12 @@ def _walk(node: ast.AST, package: str, *, eager: bool) -> Iterator[Import]:
             for alias in child.names:
                 yield Import(alias.name, "", eager)
         elif isinstance(child, ast.ImportFrom):
-            base = _absolute(child, package)
+            base = _resolve_relative(package, child.level, child.module or "")
             for alias in child.names:
                 yield Import(base, "" if alias.name == "*" else alias.name, eager)
         elif not isinstance(child, ast.expr):
             inside = isinstance(child, ast.FunctionDef | ast.AsyncFunctionDef)
             yield from _walk(child, package, eager=eager and not inside)
-
-
-def _absolute(node: ast.ImportFrom, package: str) -> str:
-    return _resolve_relative(package, node.level, node.module or "")
 
 
 def _resolve_relative(package: str, level: int, module: str) -> str:

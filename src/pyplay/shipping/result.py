@@ -45,7 +45,7 @@ class CallResult:
     streamed: int = 0
 
 
-def parse_result(call: CallResult, limit: int = MAX_VALUES) -> dict[str, Any]:
+def parse_result(call: CallResult, limit: int = MAX_VALUES) -> Result:
     """Return the JSON object that a module printed. If there is none, return a failed result that shows the output.
 
     Text around the object, such as a login banner, is skipped with a warning.
@@ -94,7 +94,7 @@ def _has_too_many_values(text: str, limit: int) -> bool:
     return next(islice(_JSON_VALUE.finditer(text), limit, None), None) is not None
 
 
-def _rejection(call: CallResult, reason: str) -> dict[str, Any]:
+def _rejection(call: CallResult, reason: str) -> Result:
     return {"failed": True, "changed": False, "msg": f"the module's result {reason}", "rc": call.rc}
 
 
@@ -165,7 +165,7 @@ def _next_start(text: str, offset: int) -> int:
     return position + 1 if position >= 0 else -1
 
 
-def _failure_without_result(call: CallResult, text: str) -> dict[str, Any]:
+def _failure_without_result(call: CallResult, text: str) -> Result:
     error = call.stderr.decode("utf-8", "replace")
     result: Result = {
         "failed": True,

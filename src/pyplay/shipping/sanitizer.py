@@ -26,7 +26,7 @@ MAX_FACTS = 50_000
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 
 
-def sanitize(result: Result) -> dict[str, Any]:
+def sanitize(result: Result) -> Result:
     """Sanitize `result` in place and return it.
 
     Private keys are removed, and `diff`, `warnings` and `deprecations` are normalized. `warnings` and `deprecations`

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING
 
 from pyplay.content.collection_finder import Collections, ResolvedPlugin, split_name
 from pyplay.content.collection_homes import ACTION_GROUPS, full_name, install_hint
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from pathlib import Path
 
+    from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.playbook.model import Task
 
@@ -59,15 +60,6 @@ IGNORED_SUFFIXES = frozenset(
         ".orig",
     }
 )
-
-
-class LibrarySettings(Protocol):
-    """The settings that list module directories."""
-
-    @property
-    def library(self) -> Sequence[str]:
-        """Directories of modules (ANSIBLE_LIBRARY)."""
-        ...
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,7 +131,7 @@ class ModuleSearch:
 
     def __init__(
         self,
-        settings: LibrarySettings | None,
+        settings: Settings | None,
         playbook_dirs: Sequence[str] = (),
         *,
         module_path: Sequence[str] = (),
@@ -245,11 +237,10 @@ class ModuleSearch:
         return self._actions[key]
 
     def _action_of(self, task: Task) -> ResolvedPlugin | None:
-        roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
         if task.resolved_action.startswith(OVERRIDE_PREFIX):
-            return self._users_action(roles, short_name(task.action))
+            return self._users_action(task.role_paths, short_name(task.action))
         try:
-            return self.find(task.action, roles=roles, collections=task.collections).action
+            return self.find(task.action, roles=task.role_paths, collections=task.collections).action
         except PlaybookError:
             return None
 

@@ -6,7 +6,7 @@ once. docs/internals/runner.md describes the protocol, which uses these terms:
 - A *frame* is one message (`frames`).
 - A *part* is one source file of a module (`parts`).
 - A *blob* is file content that a module may request during its call.
-- A *lane* is a sequence of calls that are sent without waiting for results. The Runner runs them in order.
+- A *pipeline* is a sequence of calls that are sent without waiting for results. The Runner runs them in order.
 """
 
 from __future__ import annotations
@@ -100,22 +100,22 @@ class ModuleCall:
 
 @dataclass(frozen=True, slots=True)
 class PipelinePlace:
-    """A call's position in a lane. The Runner starts the calls of a lane one at a time, in the order they were sent.
+    """A call's position in a pipeline. The Runner starts a pipeline's calls one at a time, in the order of sending.
 
     Attributes:
-        lane: The number of the lane, starting at 1.
+        pipeline: The number of the pipeline, starting at 1.
         follows: None if the call starts regardless of earlier calls. Otherwise, a list with (path, ctime in ns, size,
             inode) for each controller file that the call uses. The Runner then holds the call back in these cases:
             - an earlier call was held back, or has found that its host differs from the plan;
             - the host can see one of the files, and the file has changed, as can happen on localhost.
     """
 
-    lane: int
+    pipeline: int
     follows: list[list[object]] | None = None
 
     def header(self) -> dict[str, Any]:
-        """Return the lane fields for the call's frame header."""
-        place = {"lane": self.lane}
+        """Return the pipeline fields for the call's frame header."""
+        place = {"pipeline": self.pipeline}
         return place if self.follows is None else {**place, "follows": self.follows}
 
 
@@ -128,7 +128,7 @@ class _Call:
     blobs: Mapping[str, Blob]
     sink: Callable[[bytes], None] | None
     on_line: Callable[[str], None] | None
-    lane: int = 0
+    pipeline: int = 0
     ahead: bool = False  # sent before the previous result was known, so the Runner may hold it back
     asked: bool = False  # the Runner has asked whether to start it
     clock_offset: float = 0  # `_clock_offset` when it was sent
@@ -233,7 +233,7 @@ class RunnerSession:
         self._number += 1
         options = request.options if place is None else {**request.options, **place.header()}
         call = _Call(self._loop.create_future(), request.status, request.blobs, request.sink, request.on_line)
-        call.lane, call.ahead, call.quota = options.get("lane", 0), "follows" in options, request.quota
+        call.pipeline, call.ahead, call.quota = options.get("pipeline", 0), "follows" in options, request.quota
         data = self._call_frame(self._number, request, call, options)
         self._calls[self._number] = call
         call.status.state, call.status.session, call.status.received = CallState.SENT, self, 0
@@ -501,7 +501,9 @@ class RunnerSession:
             case FrameKind.PROCEED if call.ahead and not call.asked:
                 # After a suspension, the task must wait for its turn: an apply may have lost its locks meanwhile.
                 call.asked, allowed = True, self._clock_offset() - call.clock_offset < _MAX_CLOCK_DRIFT
-                self._write(encode_frame(FrameKind.PROCEED, frame.call, {"lane": call.lane, "allowed": allowed}))
+                self._write(
+                    encode_frame(FrameKind.PROCEED, frame.call, {"pipeline": call.pipeline, "allowed": allowed})
+                )
             case FrameKind.BARRED if call.ahead:
                 call.answer.set_exception(CallHeld())
             case _:
@@ -576,8 +578,8 @@ class RunnerSession:
     def _fail(self, error: Exception) -> None:
         """Fail all pending calls with `error`, because the Runner is lost.
 
-        If the Runner is known to have exited, only the first pending call of each lane can have started. The later
-        calls in the lane therefore get CallHeld instead of `error`.
+        If the Runner is known to have exited, only the first pending call of each pipeline can have started. The later
+        calls in the pipeline therefore get CallHeld instead of `error`.
         """
         self._fatal_error = self._fatal_error or error
         self._timer.cancel()
@@ -589,10 +591,10 @@ class RunnerSession:
         for call in self._calls.values():
             if call.answer.done():
                 continue
-            never_started = call.lane in started_pipelines and isinstance(error, RunnerEnded)
+            never_started = call.pipeline in started_pipelines and isinstance(error, RunnerEnded)
             call.answer.set_exception(CallHeld() if never_started else error)
-            if call.lane:
-                started_pipelines.add(call.lane)
+            if call.pipeline:
+                started_pipelines.add(call.pipeline)
 
 
 def _unexpected_frame_error(frame: Frame) -> RunnerError:

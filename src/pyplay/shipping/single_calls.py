@@ -12,7 +12,6 @@ import base64
 import binascii
 import zlib
 from functools import cache
-from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
 from pyplay.diagnostics.errors import RunnerError
@@ -20,6 +19,7 @@ from pyplay.remote.bootstrap import BOOTSTRAP, GREETING
 from pyplay.shipping.client import RunnerClient
 from pyplay.shipping.frames import FrameKind, encode_frame
 from pyplay.shipping.interpreter import Interpreter, explain_early_exit, interpreter_command, new_marker, parse_hello
+from pyplay.shipping.parts import REMOTE_DIRECTORY
 from pyplay.shipping.payload import runner_payload
 from pyplay.shipping.session import Blob, CallHeld, ModuleCall, PipelinePlace, RunnerSession
 
@@ -40,7 +40,7 @@ class SingleCallClient(RunnerClient):
     @property
     def alive(self) -> bool:
         """Whether the connection is usable."""
-        return self._connection.alive
+        return self.connection.alive
 
     async def session(self) -> RunnerSession:
         """Return a new session, which serves a single call."""
@@ -73,7 +73,7 @@ class SingleCallClient(RunnerClient):
         return answer
 
     async def _run(self, argv: list[str], stdin: bytes) -> Completed:
-        return await cast("CommandConnection", self._connection).execute(argv, self._become, stdin)
+        return await cast("CommandConnection", self.connection).execute(argv, self._become, stdin)
 
 
 class _BufferedProcess:
@@ -145,7 +145,7 @@ class _SingleSession(RunnerSession):
 @cache
 def _program() -> bytes:
     """Return `remote.single_call` as the line that `_LOADER` reads."""
-    source = Path(__file__).resolve().parent.parent / "remote" / "single_call.py"
+    source = REMOTE_DIRECTORY / "single_call.py"
     return base64.b64encode(zlib.compress(source.read_bytes())) + b"\n"
 
 

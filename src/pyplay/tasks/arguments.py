@@ -21,7 +21,7 @@ from pyplay.variables.trust import render_with_trust, resolve_tracking_data
 
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
-    from pyplay.tasks.module_defaults import ModuleNames
+    from pyplay.shipping.search import ModuleSearch
     from pyplay.templating.templar import Templar
 
 RAW = "_raw_params"
@@ -29,7 +29,7 @@ RAW = "_raw_params"
 _VARIABLE_PARAMS = "_variable_params"  # the text of `args: "{{ mapping }}"`
 
 
-def render_action_name(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bool]:
+def render_action_name(task: Task, templar: Templar, names: ModuleSearch) -> tuple[Task, bool]:
     """Render a module name such as `{{ ansible_facts.pkg_mgr }}`. Return the new task, and whether host data was read.
 
     Templating errors propagate. Raises PlaybookError in these cases:
@@ -59,7 +59,7 @@ def render_action_name(task: Task, templar: Templar, names: ModuleNames) -> tupl
     return rendered_task, untrusted
 
 
-def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[str, Any]:
+def render_arguments(task: Task, templar: Templar, names: ModuleSearch) -> dict[str, Any]:
     """Return the rendered arguments of `task`, without those that rendered to `omit`.
 
     Precedence, highest first: the task's own arguments, a templated mapping, `module_defaults`. `names` resolves the
@@ -92,9 +92,7 @@ def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     rendered = {keyword: _render_keyword(keyword, raw, templar) for keyword, raw in raw_apply.items()}
     if rendered == raw_apply:
         return None
-    pairs = (
-        (keyword, value if value != raw_apply[keyword] else raw_apply[keyword]) for keyword, value in rendered.items()
-    )
+    pairs = ((name, value if value != raw_apply[name] else raw_apply[name]) for name, value in rendered.items())
     keywords = {keyword: value for keyword, value in pairs if value is not OMIT}
     tags: Any = keywords.get("tags")
     if isinstance(tags, list):  # a templated tag may render to a list of tags
@@ -146,7 +144,7 @@ def _expand_raw_params(args: dict[str, Any], task: Task) -> None:
         )
 
 
-def module_defaults(task: Task, templar: Templar, names: ModuleNames, name: str) -> dict[str, Any]:
+def module_defaults(task: Task, templar: Templar, names: ModuleSearch, name: str) -> dict[str, Any]:
     """Return the rendered module_defaults of the built-in module `name`.
 
     This is for actions that call another module, such as `package`, which may call `apt`.

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.config.settings import Settings
     from pyplay.playbook.model import Task
     from pyplay.shipping.client import AsyncJob
+    from pyplay.source.shapes import Result
     from pyplay.templating.templar import Templar
 
 
@@ -69,13 +70,13 @@ def background_of(templar: Templar, task: Task, settings: Settings) -> Backgroun
 
 async def wait_for_job(
     remote: Remote,
-    started: dict[str, Any],
+    started: Result,
     background: Background,
     sleep: Callable[[float], Awaitable[Any]],
     on_status: Callable[[JobState, dict[str, Any]], None],
     *,
     grace: float = _GRACE_SECONDS,
-) -> dict[str, Any]:
+) -> Result:
     """Poll a job until it finishes and return its result, reconnecting if necessary.
 
     `started` is the result of the call that started the job, and `on_status` is called with each status. The time limit
@@ -117,7 +118,7 @@ async def wait_for_job(
     return status
 
 
-async def start_job(start: Awaitable[dict[str, Any]], seconds: float) -> dict[str, Any]:
+async def start_job(start: Awaitable[Result], seconds: float) -> Result:
     """Await `start`, the call that starts a job, and return its result. Return a failure after `seconds`."""
     with suppress(TimeoutError):
         async with asyncio.timeout(seconds):

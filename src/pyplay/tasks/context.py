@@ -13,7 +13,6 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.hosts.container_settings import EngineSettings
 from pyplay.tasks.hosts.destinations import Destinations
 from pyplay.tasks.keywords import needs_value_check
-from pyplay.tasks.module_defaults import BuiltinNames
 from pyplay.tasks.predictions import Predictions
 
 if TYPE_CHECKING:
@@ -26,11 +25,11 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.errors import HostUnreachable
     from pyplay.playbook.model import Play, Task
     from pyplay.shipping.call_status import CallStatus
+    from pyplay.shipping.search import ModuleSearch
     from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.background import Background
     from pyplay.tasks.evaluate import Evaluator
     from pyplay.tasks.gate import Gate
-    from pyplay.tasks.module_defaults import ModuleNames
     from pyplay.templating.templar import Templar
 
 
@@ -39,14 +38,6 @@ class TaskVariables(Protocol):
 
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:
         """Return a templar with the variables of `task` in `play` on `host`."""
-        ...
-
-
-class RemoteFactory(Protocol):
-    """Creates the `Remote` for one attempt at a task or loop item."""
-
-    def __call__(self, request: RemoteRequest) -> Remote:
-        """Return a Remote; connections are made when it is first used."""
         ...
 
 
@@ -88,7 +79,8 @@ class RemoteRequest:
 class TaskContext:
     """Everything needed to run a task, other than the task and the host.
 
-    `emit` sends a result to the controller; `names` resolves module names.
+    `remote` creates the `Remote` for one attempt, which connects when it is first used. `emit` sends a result to the
+    controller. `names` resolves module names.
     """
 
     options: RunOptions
@@ -96,13 +88,13 @@ class TaskContext:
     variables: TaskVariables
     vault: VaultSecrets | None
     plays: Mapping[int, Play]
+    names: ModuleSearch
     evaluator: Evaluator
-    remote: RemoteFactory
+    remote: Callable[[RemoteRequest], Remote]
     emit: Callable[[ItemResult | JobReport | TaskResult | Activity | OutputLines | LoopStart], None]
     prompter: Prompter
     sleep: Callable[[float], Awaitable[Any]]
     tasks: Mapping[int, Task] = field(default_factory=dict[int, "Task"])  # all that are loaded so far, by id
-    names: ModuleNames = field(default_factory=BuiltinNames)
     engines: EngineSettings = field(default_factory=EngineSettings)
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)

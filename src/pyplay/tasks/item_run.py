@@ -238,7 +238,7 @@ class ItemRun:
             overlay["ansible_delegated_vars"] = delegated_vars(self.outcome.delegate)
         return overlay
 
-    async def _run(self) -> dict[str, Any]:
+    async def _run(self) -> Result:
         task, templar, evaluate = self.task, self.templar(), self.context.evaluator.run
         delegate_error: AuthorError | None = None
         # Resolve the delegate first, because `when` may read its variables. An error matters only if the item runs.
@@ -293,7 +293,7 @@ class ItemRun:
             return error
         return None
 
-    async def _include(self, templar: Templar) -> dict[str, Any]:
+    async def _include(self, templar: Templar) -> Result:
         args = await self.context.evaluator.run(render_arguments, self.task, templar, self.context.names)
         if _has_null_file(args):
             condition = _empty_string_condition(self.task.when)
@@ -305,7 +305,7 @@ class ItemRun:
         )
         return {"changed": False, "failed": False}
 
-    async def _attempts(self, attempts: int) -> dict[str, Any]:
+    async def _attempts(self, attempts: int) -> Result:
         """Run the action up to `attempts` times, until it succeeds or `until` holds."""
         attempt, quota = 0, self.context.quota_of(self.host)
         while True:
@@ -389,7 +389,7 @@ class ItemRun:
             earlier = self.loop_state.item_results
             overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
-    async def attempt(self) -> tuple[dict[str, Any], bool]:
+    async def attempt(self) -> tuple[Result, bool]:
         """Run the action once.
 
         Return its result, and whether the result is final, meaning that `until` must not retry.
@@ -416,7 +416,7 @@ class ItemRun:
             return self.context.settings.task_timeout or None
         return await self.context.evaluator.run(timeout_of, self.templar(), self.task)
 
-    async def call_catching_errors(self, call: RunItem | None = None) -> tuple[dict[str, Any], bool]:
+    async def call_catching_errors(self, call: RunItem | None = None) -> tuple[Result, bool]:
         """Run the action, or `call` in its place, without a timeout. Errors become results, as in `attempt`."""
         try:
             return await (call or self._call)(), False
@@ -455,7 +455,7 @@ class ItemRun:
             return result
         return outcome.unreachable(f"Task failed: {error}")
 
-    async def _call(self) -> dict[str, Any]:
+    async def _call(self) -> Result:
         task, context, templar = self.task, self.context, self.templar()
         evaluate = context.evaluator.run
         check_mode, diff, background = await evaluate(self._action_options, templar)
@@ -510,7 +510,7 @@ class ItemRun:
         await self._take_facts(call, result, self.unexpected_facts)
         return result
 
-    async def _act(self, background: Background | None, call: ActionCall) -> dict[str, Any]:
+    async def _act(self, background: Background | None, call: ActionCall) -> Result:
         """Run the action and return its raw result. For an async task with `poll`, wait for the job."""
         action = self._act_in_check_mode if call.check_mode else action_of(call.task.resolved_action)
         if background is None:
@@ -520,7 +520,7 @@ class ItemRun:
             answer = await wait_for_job(call.remote, answer, background, self.context.sleep, self._report_job)
         return answer
 
-    async def _act_in_check_mode(self, call: ActionCall) -> dict[str, Any]:
+    async def _act_in_check_mode(self, call: ActionCall) -> Result:
         """Run the action in check mode, allowing for objects that earlier tasks would have created."""
         module, predictions = call.task.resolved_action, self.context.predictions
         try:
@@ -533,7 +533,7 @@ class ItemRun:
             del answer[LACKS]
         return predictions.adjust_result(self.target, module, call.args, answer)
 
-    async def _expects_failure(self, answer: dict[str, Any]) -> bool:
+    async def _expects_failure(self, answer: Result) -> bool:
         """Whether the task's own `failed_when` accepts the failed `answer`."""
         if not self.task.failed_when:
             return False
@@ -550,7 +550,7 @@ class ItemRun:
             self.arguments = await evaluate(render_arguments, self.task, templar, self.context.names)
         return dict(self.arguments)
 
-    def _hide_if_asked(self, answer: dict[str, Any]) -> None:
+    def _hide_if_asked(self, answer: Result) -> None:
         """Apply no_log to the item if the action requests it, and remove the request from `answer`."""
         if answer.pop(NO_LOG_KEY, False):
             self.outcome.private = True
@@ -559,10 +559,8 @@ class ItemRun:
         task, options, settings = self.task, self.context.options, self.context.settings
         check_mode = flag(templar, task.check_mode, "check_mode", options.check)
         diff = flag(templar, task.diff, "diff", options.diff or settings.diff_always)
-        asked, adjust = (
-            ActionOptions(check_mode, diff, background_of(templar, task, settings)),
-            self._parts.action_options,
-        )
+        asked = ActionOptions(check_mode, diff, background_of(templar, task, settings))
+        adjust = self._parts.action_options
         return asked if adjust is None else adjust(templar, asked)
 
     def _report_job(self, state: JobState, status: Mapping[str, Any]) -> None:
@@ -617,10 +615,7 @@ def _empty_string_condition(conditions: Sequence[Any]) -> Any:
     returned an empty string in that case. Later versions return null, so the condition is true although the include
     should be skipped.
     """
-    for condition in conditions:
-        if isinstance(condition, str) and ("''" in condition or '""' in condition):
-            return condition
-    return None
+    return next((text for text in conditions if isinstance(text, str) and ("''" in text or '""' in text)), None)
 
 
 def _keeps_invocation(templar: Templar, settings: Settings) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from types import NoneType
 from typing import TYPE_CHECKING, Any, cast
 
@@ -108,8 +108,6 @@ def check_debugger(task: Task) -> None:
 
 def lenient_flag(templar: Templar, raw: Any, keyword: str) -> bool:
     """Return a boolean keyword that is read after the task has run. If it cannot be rendered, return False."""
-    if raw is None:
-        return False
     try:
         return flag(templar, raw, keyword)
     except AuthorError:
@@ -133,9 +131,7 @@ def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Fa
 
 def attempts_of(templar: Templar, task: Task) -> int:
     """Return the maximum number of attempts: one plus `retries`."""
-    if task.retries is None:
-        return _DEFAULT_RETRIES + 1 if task.until else 1
-    value = resolve_keyword(templar, task.retries, "retries")
+    value = None if task.retries is None else resolve_keyword(templar, task.retries, "retries")
     if value is None or value is OMIT:
         return _DEFAULT_RETRIES + 1 if task.until else 1
     return max(0, int(number(value, "retries"))) + 1
@@ -236,7 +232,8 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
                 origin = origin_of(level) or task.origin
                 templar.notices.append(Diagnostic("environment", message, origin, severity=Severity.WARNING))
                 continue
-            variables.update(_string_pairs(entry))  # pyright: ignore[reportUnknownArgumentType]  # checked there
+            pairs = cast("Mapping[object, object]", entry).items()
+            variables.update((str(name), str(text)) for name, text in pairs if text is not OMIT and text is not None)
     return variables
 
 
@@ -268,7 +265,3 @@ def _render_entry(templar: Templar, value: Any, task: Task) -> Any:
         ):
             return OMIT
         raise
-
-
-def _string_pairs(entry: Mapping[Any, Any]) -> Iterable[tuple[str, str]]:
-    return ((str(name), str(value)) for name, value in entry.items() if value is not OMIT and value is not None)

@@ -166,10 +166,8 @@ def _shadowing_warnings(loop_var: str, templar: Templar) -> list[str]:
 
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    raw_terms, resolve = (
-        task.loop,
-        templar.resolve_defined if _skips_undefined(str(task.loop_with)) else templar.resolve,
-    )
+    raw_terms = task.loop
+    resolve = templar.resolve_defined if _skips_undefined(str(task.loop_with)) else templar.resolve
     terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
     if isinstance(raw_terms, list) and isinstance(terms, list):
         raws, values = cast("list[Any]", raw_terms), cast("list[Any]", terms)

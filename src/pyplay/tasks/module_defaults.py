@@ -8,70 +8,25 @@ Source: observed with ansible-core 2.21.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.playbook.builtin import is_builtin, resolve_action
+from pyplay.playbook.builtin import is_builtin
 from pyplay.source.prefixes import OVERRIDE_PREFIX
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Sequence
+    from collections.abc import Container
 
-    from pyplay.content.collection_finder import ResolvedPlugin
     from pyplay.playbook.model import Task
+    from pyplay.shipping.search import ModuleSearch
     from pyplay.templating.templar import Templar
 
 GROUP = "group/"
 
 
-class _Name(Protocol):
-    @property
-    def name(self) -> str:
-        """The full name."""
-        ...
-
-
-class ModuleNames(Protocol):
-    """Resolves module names. See `shipping.search.ModuleSearch`."""
-
-    def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> _Name:
-        """Return the full name of a module. Raises PlaybookError if there is none."""
-        ...
-
-    def in_group(self, name: str, group: str) -> bool:
-        """Whether the module with this full `name` is in `group`. Raises PlaybookError for an unknown group."""
-        ...
-
-    def action_plugin(self, task: Task) -> ResolvedPlugin | None:
-        """Return the action plugin that runs `task`, or None if it has none."""
-        ...
-
-
-class _Named(NamedTuple):
-    name: str
-
-
-class BuiltinNames:
-    """A `ModuleNames` that resolves only the built-in modules."""
-
-    def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> _Name:
-        """Return the full name of a built-in module, or any other name unchanged."""
-        del roles, collections
-        return _Named(resolve_action(name))
-
-    def in_group(self, name: str, group: str) -> bool:
-        """Return False, because action groups are defined by collections."""
-        del name, group
-        return False
-
-    def action_plugin(self, task: Task) -> ResolvedPlugin | None:
-        """Return None, because built-in modules have no action plugins."""
-        del task
-
-
 def defaults_of(
-    task: Task, templar: Templar, action: str, names: ModuleNames, overridden: Container[str] = ()
+    task: Task, templar: Templar, action: str, names: ModuleSearch, overridden: Container[str] = ()
 ) -> dict[str, Any]:
     """Return the rendered defaults that `task` has for the module `action`.
 
@@ -110,17 +65,16 @@ def _require_mapping(value: Any, what: str, raw: Any, task: Task) -> Mapping[str
     raise PlaybookError.of("bad-value", message, origin_of(raw) or task.origin)
 
 
-def _full_name(name: str, task: Task, names: ModuleNames) -> str:
+def _full_name(name: str, task: Task, names: ModuleSearch) -> str:
     if name == task.action and (is_builtin(task.resolved_action) or task.resolved_action.startswith(OVERRIDE_PREFIX)):
         return task.resolved_action
-    roles = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role else ()
     try:
-        return names.canonical(name, roles=roles, collections=task.collections).name
+        return names.canonical(name, roles=task.role_paths, collections=task.collections).name
     except PlaybookError:  # reported at parse time; irrelevant to the running task
         return name
 
 
-def _is_member(action: str, group: str, names: ModuleNames) -> bool:
+def _is_member(action: str, group: str, names: ModuleSearch) -> bool:
     try:
         return names.in_group(action, group)
     except PlaybookError:  # an unknown group was already reported at parse time

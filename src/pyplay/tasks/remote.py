@@ -39,13 +39,11 @@ from pyplay.tasks.keywords import environment_of
 from pyplay.tasks.lookahead.guard import refuse_ahead
 
 with late_modules(
-    *(
-        "pyplay.connection.shells",
-        "pyplay.tasks.activity",
-        "pyplay.tasks.hosts.connection_options",
-        "pyplay.tasks.live_output",
-        "pyplay.tasks.raw_commands",
-    )
+    "pyplay.connection.shells",
+    "pyplay.tasks.activity",
+    "pyplay.tasks.hosts.connection_options",
+    "pyplay.tasks.live_output",
+    "pyplay.tasks.raw_commands",
 ):
     from pyplay.connection import shells
     from pyplay.tasks import activity, live_output, raw_commands
@@ -59,15 +57,13 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.content.collection_finder import ResolvedPlugin
     from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
+    from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.tasks.hosts.connections import Connections
-    from pyplay.tasks.hosts.open_calls import OpenCalls
     from pyplay.templating.templar import Templar
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
@@ -75,30 +71,6 @@ _OPEN_FILES = "ansible_python_module_rlimit_nofile"
 _MAX_MODULE_SECRETS = 1000
 _USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
-
-
-class HostServices(Protocol):
-    """The services that a worker's calls share, created on first use (`hosts.access.HostAccess`)."""
-
-    @property
-    def builder(self) -> ModuleBuilder:
-        """The module builder."""
-        ...
-
-    @property
-    def connections(self) -> Connections:
-        """The connections and Runners."""
-        ...
-
-    @property
-    def calls(self) -> OpenCalls:
-        """The calls and commands that are under way."""
-        ...
-
-    @property
-    def job_facts(self) -> dict[str, FactRule]:
-        """The facts that the async jobs of this worker may return, by job id."""
-        ...
 
 
 class Examiner(Protocol):
@@ -110,7 +82,7 @@ class Examiner(Protocol):
 
 
 class TaskPlugins(RoutePlugins, Protocol):
-    """Runs the plugins of users and collections. It is created when the first plugin is needed (`plugins.runtime`)."""
+    """Runs the plugins of users and collections. It is created when the first plugin is needed (`plugins.tasks`)."""
 
     async def run_action(
         self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
@@ -126,7 +98,7 @@ class TaskRemote:
         self,
         request: RemoteRequest,
         context: TaskContext,
-        access: HostServices,
+        access: HostAccess,
         plugins: Callable[[], TaskPlugins] | None = None,
     ) -> None:
         self._plugins = plugins
@@ -148,17 +120,15 @@ class TaskRemote:
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
         examiner: Examiner | None = None,
-    ) -> dict[str, Any]:
+    ) -> Result:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         module = self.build(name, is_carrier=examiner is not None and name == _CARRIER)
         destination = await self._prepare()
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
         if live := self._live_output() if runs_command else None:
-            module, args = (
-                self._access.builder.with_parts(module, live_output.HOST_SIDE),
-                {**args, "_ansible_live": True},
-            )
+            module = self._access.builder.with_parts(module, live_output.HOST_SIDE)
+            args = {**args, "_ansible_live": True}
         self._check_lost()
         gate = self._request.gate
         gate.before_call(module, destination, args)
@@ -266,12 +236,12 @@ class TaskRemote:
         self._check_lost()
         await self._access.connections.runner(destination, self._request.owner)
 
-    async def accept(self, answer: CallResult) -> dict[str, Any]:
+    async def accept(self, answer: CallResult) -> Result:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
         self._context.quota_of(self._request.owner).take(cost_of(answer.stdout) + cost_of(answer.stderr))
         return await self._parse(answer)
 
-    async def _parse(self, answer: CallResult) -> dict[str, Any]:
+    async def _parse(self, answer: CallResult) -> Result:
         if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
             return await self._context.evaluator.in_thread(parse_result, answer)
         return parse_result(answer)
@@ -316,7 +286,7 @@ class TaskRemote:
         """Return the module that the task would run as `name`. Raises PlaybookError."""
         task = self._request.task
         return self._access.builder.build(
-            name, roles=_role_paths(task), collections=task.collections, is_carrier=is_carrier
+            name, roles=task.role_paths, collections=task.collections, is_carrier=is_carrier
         )
 
     def check_allowed(self, name: str) -> None:
@@ -367,7 +337,7 @@ class TaskRemote:
 
     async def raw(
         self, command: str, *, executable: str | None = None, stdin: bytes = b"", terminal: bool = False
-    ) -> dict[str, Any]:
+    ) -> Result:
         """Run a shell command line on the host, without needing Python there. Return `rc`, `stdout` and `stderr`.
 
         Over SSH, the user's login shell normally runs the line, as with `ssh host 'line'`. The configured shell is used
@@ -474,12 +444,8 @@ class TaskRemote:
         self._open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
         destination = context.destinations.read(reader)
         login, secrets = destination.connection, request.templar.environment.secrets
-        for text in (
-            login.password,
-            login.passphrase,
-            login.private_key,
-            destination.become and destination.become.password,
-        ):
+        become_password = destination.become and destination.become.password
+        for text in (login.password, login.passphrase, login.private_key, become_password):
             if text and text not in secrets:
                 secrets.add(text)
         return destination, environment_of(request.templar, request.task)
@@ -538,12 +504,6 @@ class TaskRemote:
     def _has_interpreter_fact(self) -> bool:
         facts = self._request.templar.scope.get("ansible_facts")
         return isinstance(facts, Mapping) and "discovered_interpreter_python" in facts
-
-
-def _role_paths(task: Task) -> tuple[str, ...]:
-    """Return the directories of the task's role and its parents, nearest first."""
-    role = task.role
-    return () if role is None else (role.path, *(parent.path for parent in role.parents))
 
 
 def _open_files_limit(templar: Templar, default: int) -> int:

@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from pyplay.playbook.model import Task
-    from pyplay.tasks.module_defaults import ModuleNames
 
 _COMMON = frozenset({
     "changed", "failed", "skipped", "unreachable", "exception", "attempts", "diff", "warnings", "deprecations",
@@ -32,7 +31,7 @@ _COMMON = frozenset({
 """Keys that pyplay or `module_utils` add."""
 
 
-def may_return(task: Task, key: str, names: ModuleNames) -> bool:
+def may_return(task: Task, key: str, names: ModuleSearch) -> bool:
     """Whether the result of `task` may have `key`.
 
     It may if `key` is common to all results, or if `key` occurs in the code of the task's module or action.
@@ -42,17 +41,15 @@ def may_return(task: Task, key: str, names: ModuleNames) -> bool:
     return any(_mentions(path, key) for path in _sources(task, names))
 
 
-def _sources(task: Task, names: ModuleNames) -> Iterator[str]:
+def _sources(task: Task, names: ModuleSearch) -> Iterator[str]:
     traits = traits_of(task.resolved_action)
     yield from (f"{builtin_directory()}/{name}.py" for name in (traits.name, traits.ahead) if name)
     if traits.name in ACTIONS:
         yield action_path(traits.file)
     if plugin := names.action_plugin(task):
         yield plugin.path
-    if isinstance(names, ModuleSearch):
-        roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
-        with suppress(AuthorError):
-            yield names.find(task.action, roles=roles, collections=task.collections).place
+    with suppress(AuthorError):
+        yield names.find(task.action, roles=task.role_paths, collections=task.collections).place
 
 
 @lru_cache(256)

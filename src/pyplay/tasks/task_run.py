@@ -206,7 +206,7 @@ class TaskRun:
         begun = [number for number, sent in enumerate(self._sent.values(), 1) if not is_one_call or _has_left(sent)]
         return self._reported + max(begun, default=0)
 
-    async def _run(self) -> dict[str, Any]:
+    async def _run(self) -> Result:
         loop = await self._hooks.evaluate_loop(self._loop)
         if loop is not None:
             return await self._items(loop)
@@ -230,7 +230,7 @@ class TaskRun:
             self.outcomes.append(ItemOutcome(false_condition, private=self.is_private_without_items()))
             return None
 
-    async def _skip_without_items(self, error: AuthorError) -> dict[str, Any] | None:
+    async def _skip_without_items(self, error: AuthorError) -> Result | None:
         """Return the skipped result if `when` is false without reading an item; otherwise None."""
         stand_ins = self._hooks.stand_ins(error)
         templar = self._item_templar(stand_ins) if stand_ins else self.base
@@ -240,7 +240,7 @@ class TaskRun:
             return None
         return None if false_condition is None else outcome.skipped(false_condition.condition)
 
-    async def _items(self, loop: Loop) -> dict[str, Any]:
+    async def _items(self, loop: Loop) -> Result:
         if not loop.items:
             return outcome.empty_loop()
         try:
@@ -568,9 +568,7 @@ def _can_skip_quickly(task: Task) -> bool:
     return all(value is None or isinstance(value, bool) for value in flags)
 
 
-def _with_item(
-    result: ResultView, item_vars: Variables, loop: Loop, is_result_key: Callable[[str], bool]
-) -> dict[str, Any]:
+def _with_item(result: ResultView, item_vars: Variables, loop: Loop, is_result_key: Callable[[str], bool]) -> Result:
     """Return an item's result with the loop's variables added.
 
     If a loop variable has the name of a result key, the result's value is kept only if `is_result_key` accepts that

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from bench import Bench
-from hosts import SharedDiskConnector, builder, call_in_lane, drive, runner
+from hosts import SharedDiskConnector, builder, call_in_pipeline, drive, runner
 from profiled import calls_of
 from starts import run_command
 from waiting import shell_wait, wait_for_age
@@ -133,7 +133,7 @@ def test_results_equal_those_of_sequential_items(inventory: Path, tmp_path: Path
     assert (tmp_path / "ssh/w/order").read_text().split() == ["one", "two", "three", "four", "five", "six"]
 
 
-def test_a_lane_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
+def test_a_pipeline_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
     async def scene() -> None:
         log: list[str] = []
         path = tmp_path / "order"
@@ -178,8 +178,8 @@ def test_when_a_runner_dies_only_the_running_call_fails(tmp_path: Path) -> None:
     async def scene() -> None:
         module = builder().build("ansible.builtin.command")
 
-        def call(line: str, lane: int) -> Any:
-            return call_in_lane(client, module, {"_raw_params": line, "_uses_shell": True}, PipelinePlace(lane))
+        def call(line: str, pipeline: int) -> Any:
+            return call_in_pipeline(client, module, {"_raw_params": line, "_uses_shell": True}, PipelinePlace(pipeline))
 
         async with runner() as client:
             ends = f"{shell_wait(tmp_path / 'all-sent')}; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"

@@ -186,12 +186,8 @@ def _failure(message: str, files_read: _FilesRead | None = None) -> ActionFailed
 def _parse_failure(diagnostic: Diagnostic, files_read: _FilesRead) -> ActionFailed:
     """Return the failure for an error inside a variables file. It points at that file, not at the task."""
     location = diagnostic.origin.shown if diagnostic.origin else ""
-    failure = _failure(
-        diagnostic.message
-        + (f" ({location})" if location else "")
-        + (f"; {diagnostic.help}" if diagnostic.help else ""),
-        files_read,
-    )
+    explanation = f"{diagnostic.message} ({location})" if location else diagnostic.message
+    failure = _failure(explanation + (f"; {diagnostic.help}" if diagnostic.help else ""), files_read)
     if location:
         failure.result["_ansible_origin"] = location
     return failure

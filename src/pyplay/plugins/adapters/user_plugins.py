@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, Collections
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.loading.collection_plugins import CollectionPlugins
 from pyplay.source import inputs
@@ -147,7 +147,8 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
         If it is broken, warn and return an empty dict.
         """
-        from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415  # only if there are plugins
+        from pyplay.plugins.loading.class_plugins import PluginFile  # noqa: PLC0415  # only if there are plugins
+        from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
 
         class_name = f"{self.kind.title()}Module"
 
@@ -159,12 +160,12 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         try:
             run = self._plugin_env().importer.compiled(path, name)
             return Instances(load).functions()
-        except AttributeError as error:
-            why = f"it has no class {class_name}" if error.name == class_name else f"AttributeError: {error}"
-            self._warn(path, why, _error_line(error, path))
-            return {}
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
-            self._warn(path, f"{type(error).__name__}: {error}", _error_line(error, path))
+            lacks_class = isinstance(error, AttributeError) and error.name == class_name
+            why = f"it has no class {class_name}" if lacks_class else f"{type(error).__name__}: {error}"
+            message = f"Skipping {self.kind} plugin '{os.path.basename(path).removesuffix('.py')}': {why}"  # noqa: PTH119
+            origin = PluginFile(self.kind, name, path).origin_of(error)
+            self._on_warning(Diagnostic("broken-plugin", message, origin, severity=Severity.WARNING))
             return {}
 
     def _late_lookup(self, name: str, path: str) -> LateLookup:
@@ -187,10 +188,6 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
                 return Instances(instance)
 
         return LateLookup(stem, path, load)
-
-    def _warn(self, path: str, why: str, line: int = 0) -> None:
-        message = f"Skipping {self.kind} plugin '{os.path.splitext(os.path.basename(path))[0]}': {why}"  # noqa: PTH119, PTH122
-        self._on_warning(Diagnostic("broken-plugin", message, Origin(path, line), severity=Severity.WARNING))
 
 
 class LateLookup:
@@ -236,20 +233,6 @@ def _plugin_name(module: str) -> str:
     return ".".join([*parts[1:3], *parts[5:]]) if parts[0] == COLLECTIONS_PACKAGE else parts[-1]
 
 
-def _error_line(error: BaseException, path: str) -> int:
-    """Return the line of `path` at which `error` was raised, or 0 if it is unknown."""
-    import traceback  # noqa: PLC0415  # only for plugins that are broken
-
-    if isinstance(error, SyntaxError) and error.filename == path:
-        return error.lineno or 0
-    lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == path]
-    return lines[-1] or 0 if lines else 0
-
-
-def _discard_warning(_: Diagnostic) -> None:
-    """Discard a warning."""
-
-
 class UserPlugins:
     """The plugins of users and collections in one run.
 
@@ -261,7 +244,7 @@ class UserPlugins:
         self,
         settings: Any = None,
         *,
-        on_warning: OnWarning = _discard_warning,
+        on_warning: OnWarning = lambda _: None,
         verbosity: int = 0,
         collections: Collections | None = None,
         owns_process: bool = False,
@@ -271,8 +254,8 @@ class UserPlugins:
     ) -> None:
         """Set up the plugin tables. No plugin is loaded yet.
 
-        Normally only plugin files see our replacements for the `ansible.*` modules (see `shims`). If `owns_process` is
-        true, all code in the process sees them, including the libraries that plugins use.
+        Normally only plugin files see our replacements for the `ansible.*` modules (`api.ansible`). If `owns_process`
+        is true, all code in the process sees them, including the libraries that plugins use.
         """
         self._settings, self._owns_process, self._options = settings, owns_process, options
         self._secrets, self._search = secrets, search
@@ -362,26 +345,23 @@ class UserPlugins:
     def plugin_env(self) -> PluginEnvironment:
         """Return the environment that plugins are loaded into; the first call imports the shims."""
         with self._lock:
-            return self._get_or_create_env()
+            if self._cached_env is None:
+                from pyplay.plugins.loading.environment import PluginEnvironment  # noqa: PLC0415  # only if there are plugins
+                from pyplay.plugins.loading.libraries import serve_libraries  # noqa: PLC0415  # only if there are plugins
 
-    def _get_or_create_env(self) -> PluginEnvironment:
-        if self._cached_env is None:
-            from pyplay.plugins.loading.environment import PluginEnvironment  # noqa: PLC0415  # only if there are plugins
-            from pyplay.plugins.loading.libraries import serve_libraries  # noqa: PLC0415  # only if there are plugins
-
-            self._cached_env = PluginEnvironment(
-                self._settings,
-                self._on_warning,
-                verbosity=self._verbosity,
-                module_utils=self._module_utils,
-                collections=self._collections,
-                finder=self,
-                options=self._options,
-                secrets=self._secrets,
-            )
-            if self._owns_process:
-                serve_libraries(self._cached_env.importer)
-        return self._cached_env
+                self._cached_env = PluginEnvironment(
+                    self._settings,
+                    self._on_warning,
+                    verbosity=self._verbosity,
+                    module_utils=self._module_utils,
+                    collections=self._collections,
+                    finder=self,
+                    options=self._options,
+                    secrets=self._secrets,
+                )
+                if self._owns_process:
+                    serve_libraries(self._cached_env.importer)
+            return self._cached_env
 
     # The rest implements `api.run.PluginFinder`, through which plugins load other plugins.
 

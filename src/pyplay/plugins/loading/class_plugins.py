@@ -1,6 +1,6 @@
 """Find and load plugins that consist of one class per file: action, become, cache, callback, connection and vars.
 
-Finding a plugin runs none of its code, and does not import our replacements for Ansible's modules (`shims`).
+Finding a plugin runs none of its code, and does not import our replacements for Ansible's modules (`api.ansible`).
 Source: the Ansible documentation, "Adding modules and plugins locally" and "Developing plugins".
 """
 

@@ -15,6 +15,7 @@ from pyplay.plugins.loading.importer import Importer
 from pyplay.source.text import MarkedText, SourceList, SourceMap
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.context import NameView
+from pyplay.templating.filters.yaml_dump import Dumper
 from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.secrets import SecretTexts
@@ -69,7 +70,11 @@ class PluginEnvironment:
 
 
 def _teach_pyyaml() -> None:
-    """Make PyYAML's own dumpers write pyplay's strings, dicts and lists as the plain types that they stand for."""
+    """Make PyYAML's own dumpers write pyplay's strings, dicts and lists as the plain types that they stand for.
+
+    Our own `Dumper` is not affected: it has had its own table of representers since it was imported.
+    """
+    assert "yaml_multi_representers" in vars(Dumper)  # noqa: S101  # see above
     for representer in cast("list[Any]", [SafeRepresenter, Representer]):
         representer.add_multi_representer(MarkedText, _represent_text)
         for kind in LazyMap, SourceMap, GuardedDict, NameView:

@@ -56,7 +56,7 @@ class Importer:
         self._extended: set[str] = set()
         self._lock = ForkSafeLock()
         self._importlib = ModuleType("importlib")  # what `import importlib` gives a plugin
-        self._importlib.__dict__.update(import_module=self.import_module, __getattr__=_importlib_member)
+        self._importlib.__dict__.update(import_module=self.import_module, __getattr__=partial(getattr, importlib))
         self._builtins = {**vars(builtins), "__import__": self._import}
 
     def extend(self, name: str, members: Mapping[str, object]) -> None:
@@ -274,11 +274,6 @@ def _is_exported(name: str, value: object) -> bool:
 def _compile(path: str) -> CodeType:
     with inputs.open_bytes(path) as stream:
         return compile(stream.read(), path, "exec", dont_inherit=True)
-
-
-def _importlib_member(member: str) -> Any:
-    """Return a member of Python's own `importlib`."""
-    return getattr(importlib, member)
 
 
 @contextmanager

@@ -10,6 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.startup.dataclass import replace
+from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
 
 if TYPE_CHECKING:
@@ -47,17 +48,14 @@ class HostAccess:
         self._search, self._settings, self._prompter, self._warn = search, settings, prompter, warn
         self.job_facts: dict[str, FactRule] = {}
         self.calls = OpenCalls()
-        self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None
 
-    @property
+    @cached_property
     def builder(self) -> ModuleBuilder:
         """The module builder."""
-        if self._builder is None:
-            from pyplay.shipping.build import ModuleBuilder  # noqa: PLC0415  # imported on first use
+        from pyplay.shipping.build import ModuleBuilder  # noqa: PLC0415  # imported on first use
 
-            self._builder = ModuleBuilder(self._search)
-        return self._builder
+        return ModuleBuilder(self._search)
 
     @property
     def connections(self) -> Connections:

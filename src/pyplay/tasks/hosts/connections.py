@@ -68,9 +68,7 @@ class Connections:
     async def connection(self, options: ConnectionOptions, owner: str) -> Connection:
         """Return an open connection for a task of the inventory host `owner`. Raises HostUnreachable."""
         existing = await self._existing_connection(options, owner)
-        if existing is not None:
-            return existing
-        return await self._run_limited(lambda: self._open_connection(options, owner))
+        return existing or await self._run_limited(lambda: self._open_connection(options, owner))
 
     async def runner(self, destination: Destination, owner: str) -> RunnerClient:
         """Return a live Runner for a task of the inventory host `owner`.
@@ -304,14 +302,12 @@ def _is_started(starting: asyncio.Task[RunnerClient]) -> bool:
 
 def _is_usable(starting: asyncio.Task[RunnerClient]) -> bool:
     """Whether a Runner is starting or running."""
-    if not starting.done():
-        return True
-    return _is_started(starting) and starting.result().alive
+    return not starting.done() or (_is_started(starting) and starting.result().alive)
 
 
 def _is_idle(starting: asyncio.Task[RunnerClient]) -> bool:
     """Whether a Runner has started and is idle."""
-    return starting.done() and not starting.cancelled() and starting.exception() is None and starting.result().idle
+    return _is_started(starting) and starting.result().idle
 
 
 def _user_of(destination: Destination) -> str:

@@ -87,11 +87,11 @@ class CallPosition(Gate):
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
         """Send the call in its pipeline, and return its answer. Raises NotAhead if an early call was not started."""
         ahead = self._stamps is not None  # the first item runs alone, so its calls need not be ordered
-        lane = self._pipeline.number if ahead else call.options.get("lane", 0)
+        number = self._pipeline.number if ahead else call.options.get("pipeline", 0)
         refusals = 0
         while self._pipeline.may_send_to(session := await runner.session(), ahead=ahead):
             try:
-                answer = session.send(call, runner_session.PipelinePlace(lane, self._stamps))
+                answer = session.send(call, runner_session.PipelinePlace(number, self._stamps))
                 self.was_sent = True
                 set_ahead(ahead=False)
                 self._sent_or_ended.set()
