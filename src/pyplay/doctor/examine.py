@@ -216,7 +216,7 @@ class _Examination(Reachable):
         return is_implicit and scope.get("ansible_python_interpreter") is MISSING
 
     def _module_libraries(self, task: Task, *, certain: bool) -> None:
-        roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
+        roles = task.role_paths
         with suppress(AuthorError):  # the loader has reported an unknown module
             file = self._project.search.find(task.action, roles=roles, collections=task.collections)
             if not file.builtin:

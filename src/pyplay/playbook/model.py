@@ -190,6 +190,11 @@ class Task:
         """The unrendered name for messages, in the form `role : name`. A task without a name uses its action."""
         return self.titled(self.name or self.action)
 
+    @property
+    def role_paths(self) -> tuple[str, ...]:
+        """The directories of the task's role and of that role's parents, nearest first."""
+        return () if self.role is None else (self.role.path, *(parent.path for parent in self.role.parents))
+
     def titled(self, text: str) -> str:
         """Return `text` prefixed with the role's name, for display.
 

@@ -19,6 +19,4 @@ def search_path(play: Play, task: Task | None) -> tuple[str, ...]:
     """Return the directories in which `task` searches for relative paths, nearest first."""
     if task is None:
         return (play.basedir,)
-    role = task.role
-    roles = () if role is None else (role.path, *(parent.path for parent in role.parents))
-    return tuple(dict.fromkeys((*roles, *task.search_dirs, play.basedir)))
+    return tuple(dict.fromkeys((*task.role_paths, *task.search_dirs, play.basedir)))

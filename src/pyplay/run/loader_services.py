@@ -71,7 +71,7 @@ class InstalledServices:
         """Return True if `task` can run the module `name`. Otherwise return a hint on how to get the module."""
         if is_builtin(name):
             return True
-        roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
+        roles = task.role_paths
         try:
             self._search(lambda: self._installed.search.find(name, roles=roles, collections=task.collections))
         except AuthorError as error:

@@ -261,8 +261,7 @@ class VariableManager:
         mode = self.settings.playbook_vars_root
         if mode == "top" or task is None:
             return (play.basedir,)
-        role_paths = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role is not None else []
-        roots = dict.fromkeys([*role_paths, os.path.dirname(inputs.abspath(task.origin.path))])  # noqa: PTH120  # links are not resolved
+        roots = dict.fromkeys([*task.role_paths, os.path.dirname(inputs.abspath(task.origin.path))])  # noqa: PTH120  # links are not resolved
         return tuple(roots)[:1] if mode == "bottom" else tuple(roots)
 
     def _vars_files_of(self, basedir: str) -> VarsFiles:
