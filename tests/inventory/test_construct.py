@@ -8,7 +8,8 @@ from jinja2.nativetypes import NativeEnvironment
 
 from pyplay.config.settings import Settings
 from pyplay.diagnostics.errors import TemplateError
-from pyplay.inventory.layers import host_layers, merge_layers
+from pyplay.inventory.layers import host_layers
+from pyplay.source.combining import combine_layers
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -165,13 +166,13 @@ def test_a_generator_makes_every_combination(load: Any) -> None:
     assert inventory.hosts_in("runner") == ["build-web", "build-api", "launch-web", "launch-api"]
     assert inventory.hosts_in("build") == ["build-web", "build-api"]
     assert sorted(inventory.hosts_in("runner")) == sorted(inventory.hosts_in("all"))
-    assert merge_layers(host_layers(inventory, inventory.hosts["launch-api"])) == {"which": "api"}
+    assert combine_layers(host_layers(inventory, inventory.hosts["launch-api"]), merging=False) == {"which": "api"}
 
 
 def test_a_generator_leaves_templates_inside_of_values_to_plays(load: Any) -> None:
     text = GENERATOR.replace('{which: "{{ app }}"}', '{which: "{{ app }}", kept: {later: "{{ of_a_play }}"}}')
     found = load({"g.yml": text}, render=render).inventory
-    values = merge_layers(host_layers(found, found.hosts["launch-api"]))
+    values = combine_layers(host_layers(found, found.hosts["launch-api"]), merging=False)
     assert values == {"which": "api", "kept": {"later": "{{ of_a_play }}"}}
 
 

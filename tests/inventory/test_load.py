@@ -10,14 +10,15 @@ from profiled import calls_of
 
 from pyplay.config.settings import Settings, load_settings
 from pyplay.diagnostics.errors import InventoryError, PlaybookError
-from pyplay.inventory.layers import host_layers, merge_layers
+from pyplay.inventory.layers import host_layers
 from pyplay.inventory.varfiles import VarsFiles
+from pyplay.source.combining import combine_layers
 from pyplay.source.text import Trusted
 
 
 def values(loaded: Any, host: str) -> dict[str, Any]:
     inventory = loaded.inventory
-    return merge_layers(host_layers(inventory, inventory.hosts[host]))
+    return combine_layers(host_layers(inventory, inventory.hosts[host]), merging=False)
 
 
 def test_several_sources_merge_in_order(load: Any) -> None:
@@ -204,14 +205,14 @@ def test_layers_of_groups_are_shared_between_hosts(load: Any) -> None:
     first, second = (host_layers(inventory, inventory.hosts[name]) for name in ("h1", "h2"))
     assert first[0] is second[0]
     inventory.set_group_vars("g", {"a": 2})
-    assert merge_layers(host_layers(inventory, inventory.hosts["h1"])) == {"a": 2}
+    assert combine_layers(host_layers(inventory, inventory.hosts["h1"]), merging=False) == {"a": 2}
 
 
 def test_the_implicit_localhost_sees_group_vars_all(load: Any) -> None:
     inventory = load({"hosts": "[g]\nh\n", "group_vars/all": "a: 1\n", "group_vars/g": "b: 1\n"}, ["hosts"]).inventory
     host = inventory.localhost()
-    assert merge_layers(host_layers(inventory, host))["a"] == 1
-    assert "b" not in merge_layers(host_layers(inventory, host))
+    assert combine_layers(host_layers(inventory, host), merging=False)["a"] == 1
+    assert "b" not in combine_layers(host_layers(inventory, host), merging=False)
 
 
 def test_files_of_a_group_in_a_directory_are_read_in_order(load: Any) -> None:
@@ -241,7 +242,10 @@ def test_a_vars_file_must_hold_a_mapping(load: Any) -> None:
 def test_thousands_of_hosts_need_no_disk_access_each(load: Any) -> None:
     inventory = load({"hosts": "h[1:3000]\n", "host_vars/h7": "a: 1\n"}, ["hosts"]).inventory
     with calls_of(Path.is_file) as looked:
-        assert sum("a" in merge_layers(host_layers(inventory, host)) for host in inventory.hosts.values()) == 1
+        assert (
+            sum("a" in combine_layers(host_layers(inventory, host), merging=False) for host in inventory.hosts.values())
+            == 1
+        )
     assert len(looked) < 10
 
 

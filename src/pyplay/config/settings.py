@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
 
 _TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # only private directories are made there
-_PRECEDENCE = (
+GROUP_PRECEDENCE = (
     *("all_inventory", "groups_inventory", "all_plugins_inventory", "all_plugins_play"),
     *("groups_plugins_inventory", "groups_plugins_play"),
 )
@@ -224,7 +224,7 @@ class Settings:
         choices="replace merge",
     )
     precedence: tuple[str, ...] = setting(
-        _PRECEDENCE, "Precedence of group variables, lowest first.", ansible="VARIABLE_PRECEDENCE"
+        GROUP_PRECEDENCE, "Precedence of group variables, lowest first.", ansible="VARIABLE_PRECEDENCE"
     )
     private_role_vars: bool = setting(
         False, "Hide a role's variables from the rest of the play, unless the role sets `public`.", ansible="DEFAULT_*"

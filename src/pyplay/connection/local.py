@@ -12,7 +12,7 @@ import termios
 import tty
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import IO, TYPE_CHECKING
 
 from pyplay.connection.stream import ByteQueue, FlowControl
 from pyplay.diagnostics.errors import HostUnreachable
@@ -210,10 +210,7 @@ class LocalConnection:
 
     async def _start_pipes(self, argv: Sequence[str], setup: _ProcessInputs) -> LocalProcess:
         child = self._spawn(argv, setup, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        assert child.stdin is not None and child.stdout is not None and child.stderr is not None  # noqa: PT018, S101  # all three are pipes
-        descriptors = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
-        for stream in (child.stdin, child.stdout, child.stderr):
-            stream.close()
+        descriptors = [detach_descriptor(stream) for stream in (child.stdin, child.stdout, child.stderr)]
         process = LocalProcess(child)
         await process.connect(*descriptors)
         return process
@@ -260,6 +257,13 @@ class LocalConnection:
             return subprocess.Popen(
                 failing_argv, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True, bufsize=0
             )
+
+
+def detach_descriptor(stream: IO[bytes] | None) -> int:
+    """Duplicate the file descriptor of a Popen stream, and close the stream."""
+    assert stream is not None  # noqa: S101  # PIPE was asked for
+    with stream:
+        return os.dup(stream.fileno())
 
 
 def _prepare_child(terminal: int | None) -> None:

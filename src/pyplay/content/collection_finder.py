@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import sys
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
@@ -27,37 +27,15 @@ with late_modules("pyplay.content.requires"):
     from pyplay.content import requires
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping
+
+    from pyplay.config.settings import Settings
 
 COLLECTIONS_PACKAGE = "ansible_collections"
 """The name of the directory that holds collections as NAMESPACE/NAME. It is also their top-level Python package."""
 
 _DIRECTORIES = {"roles": "roles", "playbooks": "playbooks", "tasks": "tasks", "modules": "plugins/modules"}
 _MAX_REDIRECTS = 20
-
-
-class CollectionSettings(Protocol):
-    """The part of `Settings` that is needed to find collections."""
-
-    @property
-    def collections_path(self) -> Sequence[str]:
-        """Directories that hold `ansible_collections`."""
-        ...
-
-    @property
-    def collections_on_ansible_version_mismatch(self) -> str:
-        """How to treat a collection that requires another ansible-core: error, warning or ignore."""
-        ...
-
-    @property
-    def compatible_version(self) -> str:
-        """The version of ansible-core that collections must support."""
-        ...
-
-    @property
-    def collections_scan_sys_path(self) -> bool:
-        """Whether Python's path is searched, too."""
-        ...
 
 
 @dataclass(frozen=True, slots=True)
@@ -213,7 +191,7 @@ class Collections:
     @classmethod
     def of(
         cls,
-        settings: CollectionSettings,
+        settings: Settings,
         directories: Iterable[str] = (),
         on_warning: Callable[[Diagnostic], None] | None = None,
     ) -> Collections:

@@ -11,7 +11,7 @@ from urllib.parse import quote, urlencode, urljoin
 
 from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.network.urls import display_url, origin_of_url, resolve_link
-from pyplay.content.server import Release
+from pyplay.content.server import Release, download_release
 from pyplay.content.versions import newest_role
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.fork_safety import cached_property
@@ -138,20 +138,9 @@ class GalaxyServer:
         return Release(name, selected_version, resolve_link(self.url, url), (), {})
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
-        """Download the archive to `target`.
-
-        Raises ContentError if it does not match the hashes that the server lists.
-        """
-        sha256 = self._web.download(self._checked(release.url), target, progress=progress)
-        if release.hashes and f"zh:{sha256}" not in release.hashes:
-            target.unlink(missing_ok=True)
-            message = (
-                f"{release.name} {release.version} from {display_url(release.url)} does not match the checksum that "
-                f"{self.url} lists"
-            )
-            raise ContentError.of(
-                "wrong-hash", message, help="report this to the server's maintainer; nothing was installed"
-            )
+        """Download the archive to `target`. Raises ContentError if it does not match the listed hashes."""
+        self._checked(release.url)
+        download_release(self._web, release, target, progress, source=self.url, kind="server")
 
 
 def _as_mapping(value: Any) -> dict[Any, Any]:

@@ -17,7 +17,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import inputs
 from pyplay.source.as_typed import in_requirements
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceMap, origin_of
+from pyplay.source.text import origin_of, origin_of_key
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import replace
 
@@ -82,29 +82,17 @@ def _make_role(src: str, version: str, name: str, base: Path, origin: Origin | N
         scm, _, src = src.partition("+")
     is_repository = src.startswith(("git@", "ssh://", "git://", "file://")) or src.endswith(".git")
     if scm or (is_repository and not src.endswith(_ARCHIVE_SUFFIXES)):
-        url = _resolve_repository(src, base)
-        return Requirement(
-            ContentKind.ROLE,
-            name or _name_from_source(src),
-            SourceType.GIT,
-            url,
-            version,
-            origin=origin,
-            scm=scm or "git",
-        )
-    if src.startswith(_HTTP_PREFIXES):
+        kind, location = SourceType.GIT, _resolve_repository(src, base)
+    elif src.startswith(_HTTP_PREFIXES):
         is_archive = src.endswith(_ARCHIVE_SUFFIXES)
-        kind = SourceType.URL if is_archive or "github.com" not in src else SourceType.GIT
-        return Requirement(ContentKind.ROLE, name or _name_from_source(src), kind, src, version, origin=origin)
-    if src.endswith(_ARCHIVE_SUFFIXES) or src.startswith((".", "/", "~")):
-        location = Path(_resolve_path(src, base))
-        kind = SourceType.DIR if location.is_dir() else SourceType.FILE
-        return Requirement(
-            ContentKind.ROLE, name or _name_from_source(src), kind, str(location), version, origin=origin
-        )
-    return Requirement(
-        ContentKind.ROLE, name or src, SourceType.GALAXY, src if name not in {"", src} else "", version, origin=origin
-    )
+        kind, location = SourceType.URL if is_archive or "github.com" not in src else SourceType.GIT, src
+    elif src.endswith(_ARCHIVE_SUFFIXES) or src.startswith((".", "/", "~")):
+        location = _resolve_path(src, base)
+        kind = SourceType.DIR if Path(location).is_dir() else SourceType.FILE
+    else:
+        name, kind, location = name or src, SourceType.GALAXY, src if name not in {"", src} else ""
+    name = name or _name_from_source(src)
+    return Requirement(ContentKind.ROLE, name, kind, location, version, origin=origin, scm=scm or "git")
 
 
 def _name_from_source(src: str) -> str:
@@ -176,7 +164,7 @@ class _RequirementsReader:
             if entries is None:
                 continue
             if not is_list(entries):
-                self.add_error(f"`{key}` is not a list", _key_origin(data, key, path), "start each entry with `- `")
+                self.add_error(f"`{key}` is not a list", origin_of_key(data, key, path), "start each entry with `- `")
                 continue
             yield from self.entries(entries, path, depth, read)
 
@@ -202,7 +190,7 @@ class _RequirementsReader:
         version, type_ = _text(entry, "version"), _text(entry, "type")
         if type_ and type_ not in list(SourceType):
             help_ = did_you_mean(type_, list(SourceType)) or f"one of {', '.join(SourceType)}"
-            self.add_error(f"unknown collection type '{type_}'", _key_origin(entry, "type", path), help_)
+            self.add_error(f"unknown collection type '{type_}'", origin_of_key(entry, "type", path), help_)
             return
         location = name or source
         if not location:
@@ -211,7 +199,7 @@ class _RequirementsReader:
         kind = SourceType(type_) if type_ else None
         signatures = tuple(
             signature if signature.startswith(_HTTP_PREFIXES) else _resolve_path(signature, base)
-            for signature in _texts(entry.get("signatures"))
+            for signature in as_texts(entry.get("signatures"))
         )
         if kind in {None, SourceType.GALAXY} and not _is_location(location, base):
             requirement = parse_collection(location, base, origin)
@@ -221,7 +209,7 @@ class _RequirementsReader:
             address = source if source and is_collection_name(name) else location
             requirement = collection_at(address, base, "" if version == "*" else version, kind, origin)
             requirement = replace(requirement, name=name if is_collection_name(name) else "")
-        yield validate_requirement(replace(requirement, signatures=signatures), _key_origin(entry, "version", path))
+        yield validate_requirement(replace(requirement, signatures=signatures), origin_of_key(entry, "version", path))
 
     def role(self, entry: Any, path: Path, depth: int) -> Iterable[Requirement]:
         base, origin = path.parent, origin_of(entry) or Origin(str(path))
@@ -237,7 +225,7 @@ class _RequirementsReader:
         self.check_keys(entry, ROLE_KEYS, path)
         src, scm = _text(entry, "src") or _text(entry, "role") or _text(entry, "name"), _text(entry, "scm")
         if scm not in {"", "git", "hg"}:
-            self.add_error(f"unknown scm '{scm}'", _key_origin(entry, "scm", path), "write git or hg")
+            self.add_error(f"unknown scm '{scm}'", origin_of_key(entry, "scm", path), "write git or hg")
         elif not src:
             self.add_error("a role has no `src`", origin, "add `src: NAMESPACE.NAME`, or a URL")
         else:
@@ -261,7 +249,7 @@ def unknown_keys(entry: dict[Any, Any], valid_keys: tuple[str, ...], path: Path)
     for key in entry:
         if key not in valid_keys:
             help_ = did_you_mean(str(key), valid_keys) or f"choose from {', '.join(valid_keys)}"
-            origin, length = _key_origin(entry, key, path), len(str(key))
+            origin, length = origin_of_key(entry, key, path), len(str(key))
             yield Diagnostic(
                 "requirements", f"unknown key '{key}'", origin, length, help=help_, severity=Severity.WARNING
             )
@@ -302,13 +290,8 @@ def _text(entry: dict[Any, Any], key: str) -> str:
     return "" if value is None else str(value).strip()
 
 
-def _texts(value: Any) -> tuple[str, ...]:
+def as_texts(value: object) -> tuple[str, ...]:
+    """Return the texts of a key that takes one value or a list."""
     if value is None:
         return ()
     return tuple(map(str, value)) if is_list(value) else (str(value),)
-
-
-def _key_origin(entry: dict[Any, Any], key: Any, path: Path) -> Origin:
-    if isinstance(entry, SourceMap):
-        return entry.key_origins.get(key) or entry.origin or Origin(str(path))
-    return Origin(str(path))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Protocol
 
+from pyplay.content.errors import ContentError
+from pyplay.content.network.urls import display_url
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -11,6 +13,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.content.names import ContentAddress
+    from pyplay.content.network.web import Web
 
     Progress = Callable[[int, int | None], None]
     """Receives the bytes so far, and the total if it is known."""
@@ -55,3 +58,15 @@ class ContentServer(Protocol):
         Raises ContentError if it does not match the hashes that the server lists.
         """
         ...
+
+
+def download_release(web: Web, release: Release, target: Path, progress: Progress, *, source: str, kind: str) -> None:
+    """Implement `ContentServer.fetch`. `source` is the URL of the `kind` of source: "server" or "mirror"."""
+    sha256 = web.download(release.url, target, progress=progress)
+    if any(digest.startswith("zh:") and digest != f"zh:{sha256}" for digest in release.hashes):
+        target.unlink(missing_ok=True)
+        archive = f"{release.name} {release.version} from {display_url(release.url)}"
+        message = f"{archive} does not match the checksum that {source} lists"
+        raise ContentError.of(
+            "wrong-hash", message, help=f"report this to the {kind}'s maintainer; nothing was installed"
+        )

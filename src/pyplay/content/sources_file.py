@@ -7,11 +7,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.errors import ContentError
+from pyplay.content.requirements import as_texts
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import inputs
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceMap, origin_of
+from pyplay.source.text import origin_of, origin_of_key
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
 
@@ -63,7 +64,7 @@ def read_sources(path: Path) -> list[SourceEntry]:
     entries: Any = data.get("sources") or []
     if not is_list(entries):
         errors.append(
-            _error("`sources` is not a list", _key_origin(data, "sources", path), "start each entry with `- `")
+            _error("`sources` is not a list", origin_of_key(data, "sources", path), "start each entry with `- `")
         )
         entries = []
     sources = [source for entry in entries for source in _parse_entry(entry, path, errors)]
@@ -92,7 +93,7 @@ def _parse_entry(entry: Any, path: Path, errors: list[Diagnostic]) -> Iterator[S
     method = methods[0]
     value: Any = entry.get(method)
     location = "" if value is None or value is True else str(value)
-    key_origin = _key_origin(entry, method, path)
+    key_origin = origin_of_key(entry, method, path)
     if not location and method is not SourceMethod.DIRECT:
         errors.append(_error(f"`{method}` has no location", key_origin, "add a directory or a URL after it"))
     if method is SourceMethod.NETWORK and not location.startswith("https://"):
@@ -100,7 +101,7 @@ def _parse_entry(entry: Any, path: Path, errors: list[Diagnostic]) -> Iterator[S
     next_on_error = _read_choice(entry, "on_error", ("fail", "next"), path, errors) == "next"
     unverified = entry.get("unverified") or False
     if not isinstance(unverified, bool) or (unverified and method is SourceMethod.DIRECT):
-        key_origin = _key_origin(entry, "unverified", path)
+        key_origin = origin_of_key(entry, "unverified", path)
         errors.append(
             _error(
                 "`unverified` must be true or false, and applies only to mirrors",
@@ -110,7 +111,7 @@ def _parse_entry(entry: Any, path: Path, errors: list[Diagnostic]) -> Iterator[S
         )
     if len(errors) == errors_before:
         location = str(path.parent / Path(location).expanduser()) if method is SourceMethod.FILES else location
-        include, exclude = (_patterns(entry.get(key)) for key in ("include", "exclude"))
+        include, exclude = (as_texts(entry.get(key)) for key in ("include", "exclude"))
         yield SourceEntry(method, location, include, exclude, next_on_error, bool(unverified), origin)
 
 
@@ -120,28 +121,16 @@ def _read_choice(
     value = str(entry.get(key) or allowed[0])
     if value not in allowed:
         help_ = did_you_mean(value, allowed) or f"one of {', '.join(allowed)}"
-        errors.append(_error(f"`{key}` cannot be '{value}'", _key_origin(entry, key, path), help_))
+        errors.append(_error(f"`{key}` cannot be '{value}'", origin_of_key(entry, key, path), help_))
     return value
-
-
-def _patterns(value: Any) -> tuple[str, ...]:
-    if value is None:
-        return ()
-    return tuple(map(str, value)) if is_list(value) else (str(value),)
 
 
 def _check_keys(entry: dict[Any, Any], allowed: tuple[str, ...], path: Path, errors: list[Diagnostic]) -> None:
     for key in entry:
         if key not in allowed:
             help_ = did_you_mean(str(key), allowed) or f"choose from {', '.join(allowed)}"
-            errors.append(_error(f"unknown key '{key}'", _key_origin(entry, key, path), help_))
+            errors.append(_error(f"unknown key '{key}'", origin_of_key(entry, key, path), help_))
 
 
 def _error(message: str, origin: Origin, help_: str) -> Diagnostic:
     return Diagnostic("sources", message, origin, help=help_)
-
-
-def _key_origin(entry: dict[Any, Any], key: str, path: Path) -> Origin:
-    if isinstance(entry, SourceMap):
-        return entry.key_origins.get(key) or entry.origin or Origin(str(path))
-    return Origin(str(path))

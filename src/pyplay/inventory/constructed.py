@@ -12,9 +12,10 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.construct import Constructor, flag
 from pyplay.inventory.fragment import Fragment
-from pyplay.inventory.layers import host_layers, merge_layers
+from pyplay.inventory.layers import host_layers
 from pyplay.inventory.members import short_hostname
-from pyplay.inventory.tree import key_origin
+from pyplay.source.combining import combine_layers
+from pyplay.source.text import origin_of_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -44,7 +45,7 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
     for name, host in context.inventory.hosts.items():
         result.add_host(name, None)
         constructor.apply(
-            name, merge_layers([_variables(host, config, context), extra], merging=context.inventory.merging)
+            name, combine_layers([_variables(host, config, context), extra], merging=context.inventory.merging)
         )
         if constructor.skipped and context.settings.fact_caching != "memory" and not context.cached_facts(name):
             context.inventory.incomplete[path] = f"could not construct everything for {name}, which has no cached facts"
@@ -71,14 +72,14 @@ def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str
         layers = host_layers(inventory, host)
     else:
         layers = [*(group.vars for group in inventory.groups_of(host)), host.vars]
-    return variables | merge_layers(layers, merging=inventory.merging)
+    return variables | combine_layers(layers, merging=inventory.merging)
 
 
 def require_render(context: ParseContext, path: str, config: SourceMap) -> Render:
     """Return the function that renders templates. Raises InventoryError if the caller did not provide one."""
     if context.render is None:
         message = "this inventory plugin needs templating, which is not available here"
-        raise InventoryError([Diagnostic("inventory-source", message, key_origin(config, "plugin", path))])
+        raise InventoryError([Diagnostic("inventory-source", message, origin_of_key(config, "plugin", path))])
     return context.render
 
 
@@ -90,7 +91,7 @@ def check_options(config: SourceMap, valid_options: tuple[str, ...], path: str, 
                 Diagnostic(
                     "unknown-option",
                     f"the plugin '{config.get('plugin')}' has no option '{key}'",
-                    key_origin(config, key, path),
+                    origin_of_key(config, key, path),
                     length=len(str(key)),
                     help=did_you_mean(str(key), valid_options),
                     severity=Severity.WARNING,

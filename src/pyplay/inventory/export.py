@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.inventory.layers import host_layers, merge_layers
+from pyplay.inventory.layers import host_layers
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.source.combining import combine_layers
 from pyplay.source.text import Trusted
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 
@@ -62,16 +63,18 @@ class InventoryView:
         """Return the variables to show for `host`."""
         if not self.export:
             layers = host_layers(self.inventory, host, self.playbook_vars, self.inventory_vars)
-            return merge_layers([*self.with_facts(host.name, layers), self.extra_vars], merging=self.inventory.merging)
+            return combine_layers(
+                [*self.with_facts(host.name, layers), self.extra_vars], merging=self.inventory.merging
+            )
         files = [*self.inventory_vars, *self.playbook_vars]
         own_layers = [host.vars, *(values for source in files if (values := source.host(host.name)))]
-        return merge_layers(own_layers, merging=self.inventory.merging)
+        return combine_layers(own_layers, merging=self.inventory.merging)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
         """Return the variables set on `group` itself, including its priority unless that is the default."""
         files = [*self.inventory_vars, *self.playbook_vars]
         layers = [group.vars, *(layer for source in files if (layer := source.group(group.name)))]
-        values = merge_layers(layers, merging=self.inventory.merging)
+        values = combine_layers(layers, merging=self.inventory.merging)
         if group.priority != 1:
             values["ansible_group_priority"] = group.priority
         return values

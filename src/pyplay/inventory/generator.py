@@ -15,9 +15,8 @@ from pyplay.inventory.constructed import check_options, require_render, uses_ext
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.ranges import MAX_NAMES
 from pyplay.inventory.shapes import as_list, as_mapping
-from pyplay.inventory.tree import key_origin
 from pyplay.source import limits
-from pyplay.source.text import SourceMap, origin_of
+from pyplay.source.text import SourceMap, origin_of, origin_of_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -33,12 +32,12 @@ def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Frag
     check_options(config, _OPTIONS, path, context)
     hosts = as_mapping(config.get("hosts"))
     if hosts is None or not isinstance(hosts.get("name"), str):
-        raise _error("'hosts' must be a mapping with a 'name' template", key_origin(config, "hosts", path))
+        raise _error("'hosts' must be a mapping with a 'name' template", origin_of_key(config, "hosts", path))
     layers = _layers(config, path)
     if prod(map(len, layers.values())) > MAX_NAMES:
         raise _error(
             f"the layers produce {prod(map(len, layers.values())):,} hosts; the limit is {MAX_NAMES:,}",
-            key_origin(config, "layers", path),
+            origin_of_key(config, "layers", path),
             limits.EXCEEDED,
         )
     extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars(config, context) else {}
@@ -50,7 +49,7 @@ def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Frag
 
 def _layers(config: SourceMap, path: str) -> dict[str, list[Any]]:
     layers = as_mapping(config.get("layers"))
-    origin = key_origin(config, "layers", path)
+    origin = origin_of_key(config, "layers", path)
     if layers is None:
         raise _error("'layers' must be a mapping of names to lists", origin)
     for name, values in layers.items():

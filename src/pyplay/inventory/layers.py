@@ -11,8 +11,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.source.combining import combine_layers
-
 if TYPE_CHECKING:
     from pyplay.inventory.members import Group, Host
     from pyplay.inventory.model import Inventory
@@ -103,8 +101,3 @@ def _stack(
 def _by_group(groups: list[Group], files: list[VarsSource]) -> list[Layer | None]:
     """Return the `group_vars` layers ordered by group first, and by directory within each group."""
     return [source.group(group.name) for group in groups for source in files]
-
-
-def merge_layers(layers: Sequence[Layer], *, merging: bool = False) -> dict[str, Any]:
-    """Flatten `layers` into one mapping. Later layers win. If `merging` is true, nested mappings are merged."""
-    return combine_layers(layers, merging=merging)

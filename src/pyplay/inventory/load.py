@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError, InventoryError
@@ -20,10 +20,11 @@ from pyplay.source import inputs, limits
 from pyplay.source.decoding import NOT_UTF8
 from pyplay.source.paths import suffix
 from pyplay.source.reserved import RESERVED, reserved_variable
+from pyplay.source.shapes import Variables
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.config.settings import Settings
     from pyplay.inventory.context import Render, SourceParser
@@ -47,7 +48,7 @@ def load_inventory(
     extra_vars: Variables | None = None,
     find_plugin: Callable[[str], SourceParser | None] | None = None,
     fresh: bool = False,
-    cached_facts: Callable[[str], Mapping[str, Any]] = lambda _host: {},
+    cached_facts: Callable[[str], Variables] = lambda _host: {},
 ) -> Inventory:
     """Read `sources` in order and return the inventory. Values from later sources win.
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
+from pyplay.config.settings import GROUP_PRECEDENCE
 from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
@@ -17,6 +18,7 @@ from pyplay.inventory.members import NO_VARS, Group, Host
 from pyplay.inventory.packing import pack, unpack
 from pyplay.source import inputs
 from pyplay.source.combining import add_vars
+from pyplay.source.shapes import Variables
 from pyplay.source.text import SourceMap, Trusted
 from pyplay.startup.patterns import late_pattern
 
@@ -31,16 +33,6 @@ LOCALHOST_NAMES = ("localhost", "127.0.0.1", "::1")
 
 INVALID_IN_GROUP_NAMES = late_pattern(r"^[\d\W]|\W")
 """The characters that make a group's name unusable as a variable name."""
-
-PRECEDENCE = (
-    "all_inventory",
-    "groups_inventory",
-    "all_plugins_inventory",
-    "all_plugins_play",
-    "groups_plugins_inventory",
-    "groups_plugins_play",
-)
-"""Layers of group variables, lowest first. Source: Ansible's `VARIABLE_PRECEDENCE` setting."""
 
 
 class Inventory:
@@ -61,7 +53,7 @@ class Inventory:
     def __init__(
         self,
         *,
-        precedence: tuple[str, ...] = PRECEDENCE,
+        precedence: tuple[str, ...] = GROUP_PRECEDENCE,
         merging: bool = False,
         replace_invalid: bool = False,
         mismatch: str = "warning",
@@ -243,9 +235,7 @@ class Inventory:
             merge_vars(self.hosts[name].own_vars(), variables, merging=self.merging)
         return self.hosts[name]
 
-    def ensure_hosts(
-        self, hosts: Mapping[str, Mapping[str, Any]], ports: Mapping[str, int], source: str | None
-    ) -> None:
+    def ensure_hosts(self, hosts: Mapping[str, Variables], ports: Mapping[str, int], source: str | None) -> None:
         """Do what `ensure_host` does for many hosts at once. `hosts` maps each name to its variables."""
         existing = self.hosts
         new_names = [name for name in hosts if name not in existing] if existing else list(hosts)
@@ -445,7 +435,7 @@ def _first_vars(variables: Variables | None, port: int | None) -> Variables:
 
 def merge_vars(
     target: SourceMap,
-    values: Mapping[str, Any],
+    values: Variables,
     key_origins: Mapping[Any, Origin] | None = None,
     *,
     merging: bool = False,

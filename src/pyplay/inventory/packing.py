@@ -6,7 +6,7 @@ to hosts by number, and shared attributes are stored once.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.inventory.hosts import Hosts, HostStub
 from pyplay.inventory.members import NO_VARS, Group, Host
@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.diagnostics.model import Origin
+    from pyplay.source.shapes import Variables
     from pyplay.source.text import SourceMap
 
 
@@ -35,7 +36,7 @@ class Packed:
     names: str | list[str]
     hosts: int
     runs: list[tuple[int, tuple[str, ...], str | None]]
-    variables: dict[int, Mapping[str, Any]]
+    variables: dict[int, Variables]
     groups: list[tuple[str, SourceMap, Sequence[int], dict[str, Origin | None], dict[str, None], int]]
 
 
@@ -47,7 +48,7 @@ def pack(hosts: Hosts, groups: Mapping[str, Group]) -> Packed:
         for group in groups.values()
     ]
     runs: list[tuple[int, tuple[str, ...], str | None]] = []
-    variables: dict[int, Mapping[str, Any]] = {}
+    variables: dict[int, Variables] = {}
     last: Host | HostStub | None = None
     for number, entry in enumerate(hosts.entries()):
         if entry is last:

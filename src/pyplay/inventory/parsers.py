@@ -16,7 +16,7 @@ from pyplay.source import inputs
 from pyplay.source.decoding import HASH_COMMENT, require_utf8, stray_bytes, to_utf8
 from pyplay.source.paths import suffix
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
-from pyplay.source.text import SourceMap
+from pyplay.source.text import SourceMap, origin_of_key
 from pyplay.source.yaml import load_text, read_text
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.late_modules import late_modules
@@ -137,7 +137,7 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
     if isinstance(data, SourceMap) and "plugin" in data:
         raise _error(
             "a file with a 'plugin' key is a plugin configuration, not an inventory",
-            tree.key_origin(data, "plugin", source),
+            origin_of_key(data, "plugin", source),
         )
     return tree.parse_tree(data, source, context.on_warning, merging=context.inventory.merging)
 
@@ -191,7 +191,7 @@ def _parse_auto(source: str, context: ParseContext) -> Fragment:
     name = data.get("plugin") if isinstance(data, SourceMap) else None
     if not isinstance(data, SourceMap) or name is None:
         raise InventoryError([Diagnostic(NO_PLUGIN_KEY, "the file has no 'plugin' key", Origin(source))])
-    origin = tree.key_origin(data, "plugin", source)
+    origin = origin_of_key(data, "plugin", source)
     parser = find_parser(str(name), context)
     if parser is None:
         raise _error(f"inventory plugin '{name}' not found", origin)
@@ -207,7 +207,7 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
         raise _error("a plugin configuration must be a mapping", Origin(source))
     plugin = str(data.get("plugin", ""))
     if plugin.removeprefix(BUILTIN_PREFIX) != name:
-        raise _error(f"the file is not a configuration for '{name}'", tree.key_origin(data, "plugin", source))
+        raise _error(f"the file is not a configuration for '{name}'", origin_of_key(data, "plugin", source))
     return data
 
 

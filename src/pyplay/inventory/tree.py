@@ -14,7 +14,7 @@ from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.model import merge_vars
 from pyplay.inventory.ranges import HostRangeError, expand_host
 from pyplay.inventory.shapes import as_list, as_mapping
-from pyplay.source.text import SourceMap, origin_of
+from pyplay.source.text import SourceMap, origin_of, origin_of_key
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -50,7 +50,7 @@ class _TreeReader:
 
     def group(self, name: str, body: object, holder: Mapping[Any, Any]) -> bool:
         """Read one group and return whether it is valid. A non-mapping is skipped with a warning."""
-        origin = key_origin(holder, name, self.path)
+        origin = origin_of_key(holder, name, self.path)
         parts = SourceMap() if body is None else as_mapping(body)
         if parts is None:
             message = f"'{name}' is not a group: expected a mapping with hosts, vars or children"
@@ -66,19 +66,21 @@ class _TreeReader:
                 self.hosts(self.section(parts, key, name), part)
             else:
                 message = f"'{key}' in group '{name}' is ignored: a group can have only hosts, vars and children"
-                self.warn("inventory-tree", message, key_origin(parts, key, self.path), did_you_mean(str(key), _KEYS))
+                self.warn(
+                    "inventory-tree", message, origin_of_key(parts, key, self.path), did_you_mean(str(key), _KEYS)
+                )
         return True
 
     def children(self, children: Mapping[Any, Any], part: GroupPart) -> None:
         """Read the groups below a group."""
         for child, body in children.items():
             if self.group(str(child), body, children):
-                part.children[str(child)] = key_origin(children, child, self.path)
+                part.children[str(child)] = origin_of_key(children, child, self.path)
 
     def hosts(self, hosts: Mapping[Any, Any], part: GroupPart) -> None:
         """Read the hosts of a group."""
         for host, values in hosts.items():
-            where = key_origin(hosts, host, self.path)
+            where = origin_of_key(hosts, host, self.path)
             names, port = self.names(str(host), where)
             host_vars = self.host_vars(str(host), values, where)
             for name in names:
@@ -98,12 +100,12 @@ class _TreeReader:
             if len(names := value.split()) > 1:  # YAML joins lines without colons into one string
                 message = f"'{key}' of group '{group}' is read as a single name with spaces: '{value}'"
                 hint = f"end each name with a colon, as in '{names[0]}:'"
-                self.warn("inventory-tree", message, origin_of(value) or key_origin(parts, key, self.path), hint)
+                self.warn("inventory-tree", message, origin_of(value) or origin_of_key(parts, key, self.path), hint)
             return {value: None}
         names = as_list(value)
         if self.lists and names is not None and key != "vars":
             return dict.fromkeys(map(str, names))
-        where = origin_of(value) or key_origin(parts, key, self.path)
+        where = origin_of(value) or origin_of_key(parts, key, self.path)
         hint = f"write each name under '{key}' as a key: 'name:' without a dash" if key != "vars" else ""
         message = f"'{key}' of group '{group}' is not a mapping"
         raise InventoryError([Diagnostic("inventory-tree", message, where, help=hint)])
@@ -126,9 +128,3 @@ class _TreeReader:
     def warn(self, code: str, message: str, origin: Origin, help: str = "") -> None:  # noqa: A002  # as in Diagnostic
         """Warn about an entry that is skipped, or probably a mistake."""
         self.on_warning(Diagnostic(code, message, origin, help=help, severity=Severity.WARNING))
-
-
-def key_origin(holder: object, key: object, path: str) -> Origin:
-    """Return the location of `key` in the mapping `holder`. If that is unknown, use the mapping's or the file's."""
-    origins: Mapping[Any, Origin] = getattr(holder, "key_origins", {})
-    return origins.get(key) or origin_of(holder) or Origin(path)

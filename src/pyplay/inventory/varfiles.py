@@ -28,35 +28,6 @@ VarsDirName = Literal["group_vars", "host_vars"]
 EXTENSIONS = (".yml", ".yaml", ".json")
 
 
-def load_vars_dir(
-    basedir: str,
-    kind: VarsDirName,
-    name: str,
-    *,
-    vault: VaultSecrets | None = None,
-    cache: dict[str, SourceMap] | None = None,
-    extensions: tuple[str, ...] = EXTENSIONS,
-    on_warning: Callable[[Diagnostic], None] | None = None,
-    duplicates: Any = "warn",
-    merging: bool = False,
-) -> SourceMap:
-    """Return the variables of the group or host `name` from the directory `basedir`/`kind`. They may be empty.
-
-    `cache` holds each file's contents by path. If `merging` is true, mappings from several files are merged. Raises
-    PlaybookError if a file cannot be read or does not contain a mapping.
-    """
-    variables = SourceMap()
-    for path in files_for(os.path.join(basedir, kind), name, extensions, on_warning):  # noqa: PTH118  # str paths
-        values = cache.get(path) if cache is not None else None
-        if values is None:
-            values = load_vars_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
-            if cache is not None:
-                cache[path] = values
-        add_vars(variables, values, merging=merging)
-        variables.add_origins(values)
-    return variables
-
-
 def load_vars_file(
     path: str,
     *,
@@ -177,18 +148,15 @@ class VarsFiles:
         return self._values[key]
 
     def _load(self, kind: VarsDirName, name: str) -> SourceMap | None:
-        values = load_vars_dir(
-            self.basedir,
-            kind,
-            name,
-            vault=self.vault,
-            cache=self._files,
-            extensions=self.extensions,
-            on_warning=self.on_warning,
-            duplicates=self.duplicates,
-            merging=self.merging,
-        )
-        return values or None
+        variables = SourceMap()
+        for path in files_for(os.path.join(self.basedir, kind), name, self.extensions, self.on_warning):  # noqa: PTH118  # str paths
+            if path not in self._files:
+                self._files[path] = load_vars_file(
+                    path, vault=self.vault, on_warning=self.on_warning, duplicates=self.duplicates
+                )
+            add_vars(variables, self._files[path], merging=self.merging)
+            variables.add_origins(self._files[path])
+        return variables or None
 
     def _candidate_names(self, kind: VarsDirName) -> frozenset[str]:
         """Return the group or host names that may have a file or directory under `kind`."""

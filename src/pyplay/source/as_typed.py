@@ -18,7 +18,7 @@ _REQUIREMENT_KEYS = frozenset({
 })  # fmt: skip
 
 
-def in_requirements(keys: Keys, _value: Any, _text: str) -> bool:
+def in_requirements(keys: Keys, _value: object, _text: str) -> bool:
     """The `TextRule` for requirements files, and for the metadata of roles and collections."""
     return not keys or keys[-1] in _REQUIREMENT_KEYS or keys[-2:-1] == ("dependencies",)
 

@@ -68,7 +68,7 @@ class JsonCache:
         """
         return not -_MAX_CLOCK_SKEW <= age <= self._timeout
 
-    def save(self, key: str, value: Any, max_size: int = 0) -> None:
+    def save(self, key: str, value: object, max_size: int = 0) -> None:
         """Save the value of `key`, replacing the previous one atomically. Raises OSError, and as `wrap_payload`."""
         text = json.dumps(wrap_payload(value, max_size))
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
@@ -104,7 +104,7 @@ def short_key(key: str) -> str:
     return key if len(data) <= _MAX_KEY_BYTES else hashlib.sha256(data).hexdigest()
 
 
-def wrap_payload(value: Any, max_size: int = 0) -> dict[str, str]:
+def wrap_payload(value: object, max_size: int = 0) -> dict[str, str]:
     """Return `value` in the form in which it is stored: `{"__payload__": "<JSON>"}`.
 
     Keys named `__ansible_type` are dropped. On loading they would be read as ansible-core's type tags, so a host could

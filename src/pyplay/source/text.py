@@ -155,6 +155,12 @@ def origin_of(value: object) -> Origin | None:
     return getattr(value, "origin", None)
 
 
+def origin_of_key(holder: object, key: object, path: object) -> Origin:
+    """Return the location of `key` in the mapping `holder`. If that is unknown, use the mapping's or the file's."""
+    origins: dict[object, Origin] = getattr(holder, "key_origins", {})
+    return origins.get(key) or origin_of(holder) or Origin(str(path))
+
+
 def mark_trusted(value: Any, origin: Origin | None = None, kind: type[Trusted] = Trusted) -> Any:
     """Convert the strings in `value` to the class `kind`, and its containers to `SourceMap` and `SourceList`.
 

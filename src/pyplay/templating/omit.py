@@ -21,14 +21,8 @@ class Omit:
         return "<omit>"
 
     def __reduce__(self) -> str:
-        """Pickle as a reference to the global `OMIT`, so that `is OMIT` also works after unpickling."""
+        """Pickle and copy as a reference to the global `OMIT`, so that `is OMIT` still works."""
         return "OMIT"
-
-    def __copy__(self) -> Omit:
-        return self
-
-    def __deepcopy__(self, _memo: object) -> Omit:
-        return self
 
 
 OMIT: Final = Omit()

@@ -41,7 +41,7 @@ def read_option(templar: Templar, name: str) -> Any:
     return None if value is OMIT else value
 
 
-def for_option(templar: Templar, raw: Any, *, strict: bool) -> Templar:
+def for_option(templar: Templar, raw: object, *, strict: bool) -> Templar:
     """Return a templar for rendering the option value `raw`, in which facts do not override the user's variables.
 
     Otherwise, given `ProxyCommand=ssh {{ bastion }}`, a host could control the command by returning a fact named
@@ -57,7 +57,7 @@ def for_option(templar: Templar, raw: Any, *, strict: bool) -> Templar:
     )
 
 
-def for_variable(templar: Templar, name: str, raw: Any) -> Templar:
+def for_variable(templar: Templar, name: str, raw: object) -> Templar:
     """Return the templar for `raw`, the value of the variable `name`. If that is an option, `for_option` applies."""
     set_by = who_may_set(name)
     return templar if set_by in (None, SetBy.HOSTS) else for_option(templar, raw, strict=set_by is SetBy.USERS)
@@ -65,14 +65,7 @@ def for_variable(templar: Templar, name: str, raw: Any) -> Templar:
 
 def _with_option_scope(templar: Templar, *, strict: bool) -> Templar:
     scope: Any = _OptionScope(templar.scope, strict=strict)
-    return type(templar)(
-        templar.environment,
-        scope,
-        search_path=templar.search_path,
-        basedir=templar.basedir,
-        notices=templar.notices,
-        subdir=templar.subdir,
-    )
+    return templar.with_scope(scope)
 
 
 class _OptionScope:

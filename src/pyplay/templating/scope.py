@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 from pyplay.source.text import Trusted
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.source.shapes import Variables
 
 
 class Missing:
@@ -54,7 +56,7 @@ class MapScope:
 
     __slots__ = ("_values",)
 
-    def __init__(self, values: Mapping[str, Any]) -> None:
+    def __init__(self, values: Variables) -> None:
         self._values = values
 
     def get(self, name: str, /) -> Any:
@@ -81,11 +83,11 @@ class OverlayScope:
 
     __slots__ = ("_base", "_extra")
 
-    def __init__(self, extra: Mapping[str, Any], base: Scope) -> None:
+    def __init__(self, extra: Variables, base: Scope) -> None:
         self._extra, self._base = extra, base
 
     @property
-    def parts(self) -> tuple[Mapping[str, Any], Scope]:
+    def parts(self) -> tuple[Variables, Scope]:
         """The variables of the overlay, and the scope below it."""
         return self._extra, self._base
 

@@ -158,7 +158,7 @@ class SecretTexts:
         for word in _texts_of(value):
             self.add(word)
 
-    def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
+    def add_short(self, name: Any, value: object, raw: object = None, *, encrypted: bool = True) -> None:
         """Add the short `value` of the variable or key `name` as a secret, if it is one.
 
         If `encrypted` is true, the value came from a vault and is always secret. Otherwise `raw` is the template that
@@ -235,7 +235,7 @@ class SecretTexts:
             self._pattern = None
         return pattern
 
-    def derive(self, arguments: Iterable[Any], result: Any) -> None:
+    def derive(self, arguments: Iterable[object], result: Any) -> None:
         """If any of the `arguments` of a call contains a secret, add the new strings in its `result` as secrets.
 
         A string is not added if the original secrets are still recognizable in it, since masking those is enough.
@@ -298,7 +298,7 @@ class SecretTexts:
             for item in cast("list[Any]", value):
                 self._add_short_items(item, depth - 1)
 
-    def has_split_secret(self, arguments: Iterable[Any]) -> bool:
+    def has_split_secret(self, arguments: Iterable[object]) -> bool:
         """Whether one of `arguments` is a secret split into a list of fragments, as by `secret | list`."""
         return any(
             (letters := join_fragments(argument)) and self._mask_literals(letters) != letters for argument in arguments
@@ -311,7 +311,7 @@ class SecretTexts:
         inside = [secret for secret in self._pattern_secrets if secret in text and not isinstance(secret, SecretWord)]
         return index.mask_spans(text, sorted((*_spans_of(inside, text), *self._index.spans(text))))
 
-    def occur_in(self, value: Any) -> bool:
+    def occur_in(self, value: object) -> bool:
         """Whether any string or number in `value` contains a secret."""
         joined = "\0".join(_texts_of(value))
         return any(secret in joined for secret in self._pattern_secrets) or any(self._index.spans(joined))

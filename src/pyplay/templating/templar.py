@@ -34,8 +34,9 @@ from pyplay.templating.values import UnstorableError, finish
 from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
+    from pyplay.source.shapes import Variables
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.rendering import Renderer
     from pyplay.templating.scope import Scope
@@ -81,7 +82,7 @@ class Templar:
 
     # public interface
 
-    def resolve(self, value: Any) -> Any:
+    def resolve(self, value: object) -> Any:
         """Render `value` and everything nested in it, and return the result as plain containers.
 
         Items whose value is `omit` are dropped, but a top-level `omit` is returned. Strings without template syntax are
@@ -101,7 +102,7 @@ class Templar:
         except jinja2.TemplateError as error:
             self._raise_error(error, template)
 
-    def resolve_defined(self, value: Any) -> Any:
+    def resolve_defined(self, value: object) -> Any:
         """Like `resolve`, but leave out undefined items at any depth.
 
         It is still an error if `value` itself is undefined.
@@ -121,14 +122,14 @@ class Templar:
         except jinja2.TemplateError as error:
             raise errors.template_error(error, expression, origin_of(expression), self) from error
 
-    def condition(self, value: Any) -> bool:
+    def condition(self, value: object) -> bool:
         """Whether `value`, a condition or a list of them, is true.
 
         Raises the same errors as `resolve`, and TemplateError if a condition's result is not a boolean.
         """
         return conditional.check(self, value).holds
 
-    def check(self, value: Any) -> conditional.ConditionResult:
+    def check(self, value: object) -> conditional.ConditionResult:
         """Evaluate like `condition`, and also return the first condition that was false."""
         return conditional.check(self, value)
 
@@ -155,7 +156,7 @@ class Templar:
         except Exception as error:  # plugin code may raise anything
             raise errors.template_error(error, f"with_{name}", origin_of(terms), self) from error
 
-    def with_vars(self, extra: Mapping[str, Any]) -> Templar:
+    def with_vars(self, extra: Variables) -> Templar:
         """Return a templar in which the unrendered variables `extra` take precedence over all others."""
         return self.with_scope(OverlayScope(extra, self.scope))
 

@@ -64,7 +64,7 @@ class ValueCodec:
             else:
                 self.learn(item.roles)
 
-    def encode(self, value: Any) -> bytes:
+    def encode(self, value: object) -> bytes:
         """Return `value` as bytes."""
         buffer = io.BytesIO()
         pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
@@ -110,7 +110,7 @@ class _Unpickler(pickle.Unpickler):
 _DEFAULT_CODEC = ValueCodec()
 
 
-def encode(value: Any) -> bytes:
+def encode(value: object) -> bytes:
     """Return `value` as bytes, including whole plays, roles and tasks instead of their ids."""
     return _DEFAULT_CODEC.encode(value)
 

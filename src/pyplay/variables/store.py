@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.playbook.action_table import is_builtin_fact
 from pyplay.source import inputs
 from pyplay.source.combining import add_vars
-from pyplay.source.shapes import is_map
+from pyplay.source.shapes import Variables, is_map
 from pyplay.source.text import SourceMap
 from pyplay.startup.fork_safety import ForkSafeLock
 from pyplay.templating.views import VIEW, View
@@ -81,8 +81,8 @@ def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
     if facts.pop(CHECKED, False):
         return facts
     drop_paths(facts)
-    foreign = [name for name in facts if not is_builtin_fact(name) and not name.startswith(UNEXPECTED_PREFIX)]
-    return facts | {UNEXPECTED_PREFIX + name: True for name in foreign}
+    unexpected = [name for name in facts if not is_builtin_fact(name) and not name.startswith(UNEXPECTED_PREFIX)]
+    return facts | {UNEXPECTED_PREFIX + name: True for name in unexpected}
 
 
 def _unmark(facts: dict[str, Any], names: Iterable[str]) -> None:
@@ -182,7 +182,7 @@ class Store:
 
     # reading
 
-    def layer(self, layer: str, host: str) -> Mapping[str, Any]:
+    def layer(self, layer: str, host: str) -> Variables:
         """Return the values of `host` in `layer`; do not modify them. Values of the whole play have the host ""."""
         if VERSIONS in self.used and (view := VIEW.get()) is not View.STORED and layer in _VERSIONED_LAYERS:
             return self._in_view(view, layer, host)
@@ -197,7 +197,7 @@ class Store:
                 self._versions[host] = current(self._layers[VERSIONS][host], layers) if versions else []
             return self._versions[host]
 
-    def _in_view(self, view: View, layer: str, host: str) -> Mapping[str, Any]:
+    def _in_view(self, view: View, layer: str, host: str) -> Variables:
         with self._lock:
             versions, values = self.versions(host), self._stored(layer, host)
             viewed = self._viewed.setdefault(host, {})
@@ -205,7 +205,7 @@ class Store:
                 viewed[view, layer] = in_view(view, [each for each in versions if each.layer == layer], values)
             return viewed[view, layer]
 
-    def _stored(self, layer: str, host: str) -> Mapping[str, Any]:
+    def _stored(self, layer: str, host: str) -> Variables:
         if self._pending and (layer, host) in self._pending:
             self._decode(layer, host)
         if self.cache is not None and layer == "facts" and host not in self._cache_loaded:

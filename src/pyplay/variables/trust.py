@@ -44,7 +44,7 @@ def run_tracking_data(render: Callable[[Templar], Any], templar: Templar) -> tup
     return render(_watching_templar(templar, untrusted_reads.append)), bool(untrusted_reads)
 
 
-def reads_data(raw_values: Iterable[Any], templar: Templar) -> bool:
+def reads_data(raw_values: Iterable[object], templar: Templar) -> bool:
     """Whether rendering any of `raw_values` reads an untrusted value.
 
     If rendering fails, the variables that were read up to that point still count.
@@ -52,7 +52,7 @@ def reads_data(raw_values: Iterable[Any], templar: Templar) -> bool:
     return bool(_names_read(raw_values, templar, _is_untrusted))
 
 
-def reads_task_variable(raw_values: Iterable[Any], templar: Templar) -> bool:
+def reads_task_variable(raw_values: Iterable[object], templar: Templar) -> bool:
     """Whether rendering any of `raw_values` reads a variable that `set_fact` or `include_vars` has set.
 
     Even if the user wrote its value, a fact may have selected the task or the file.
@@ -71,7 +71,7 @@ def _names_read(raw_values: Iterable[Any], templar: Templar, test: Callable[[obj
     return names
 
 
-def render_with_trust(name: str, raw: Any, templar: Templar) -> Any:
+def render_with_trust(name: str, raw: object, templar: Templar) -> Any:
     """Render `raw`, the new value of the variable `name`. Mark the result as trusted if rendering read no data.
 
     A string that looks like a template is never marked. Strings inside lists and mappings are marked only if `name` is

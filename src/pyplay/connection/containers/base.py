@@ -8,9 +8,9 @@ appended. Each family of engines (`docker`, `podman`, `kubectl` …) has one fil
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-from pyplay.config.setting import Setting, SettingKind
+from pyplay.config.setting import Setting, setting
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -93,25 +93,7 @@ class Engine:
     default_user: str | None = None
 
 
-def option(
-    name: str,
-    variables: str,
-    doc: str,
-    *,
-    env: str = "",
-    ini: str = "",
-    kind: SettingKind = SettingKind.TEXT,
-    secret: bool = False,
-) -> Setting:
-    """Return an option of an engine. `variables`, `env` and `ini` (`section.key`) hold names separated by spaces."""
-    return Setting(
-        name,
-        kind,
-        None,
-        doc,
-        env=tuple(env.split()),
-        ini=tuple((section, key) for section, _, key in (word.partition(".") for word in ini.split())),
-        variables=tuple(variables.split()),
-        own=False,
-        secret=secret,
-    )
+def option(name: str, variables: str, doc: str, *, env: str = "", ini: str = "", **options: Any) -> Setting:
+    """Return an option of an engine. The arguments are those of `setting`."""
+    row: Setting = setting(None, doc, env=env, ini=ini, variables=variables, own=False, **options)
+    return row.named(name)

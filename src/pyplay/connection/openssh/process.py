@@ -9,7 +9,7 @@ import subprocess
 import tty
 from typing import TYPE_CHECKING
 
-from pyplay.connection.local import LocalProcess
+from pyplay.connection.local import LocalProcess, detach_descriptor
 from pyplay.connection.openssh.failures import SSH_ERROR_STATUS, relevant_lines
 from pyplay.connection.relayed import RelayedProcess
 
@@ -48,19 +48,11 @@ async def spawn(argv: Sequence[str], environment: Mapping[str, str], *, pty: boo
         if pty:
             os.close(slave)
     stdin, stdout = (
-        (os.dup(master), master) if pty else (_detach_descriptor(child.stdin), _detach_descriptor(child.stdout))
+        (os.dup(master), master) if pty else (detach_descriptor(child.stdin), detach_descriptor(child.stdout))
     )
     process = LocalProcess(child)
-    await process.connect(stdin, stdout, _detach_descriptor(child.stderr))
+    await process.connect(stdin, stdout, detach_descriptor(child.stderr))
     return process
-
-
-def _detach_descriptor(stream: object) -> int:
-    """Duplicate the file descriptor of a Popen stream, and close the stream."""
-    assert hasattr(stream, "fileno") and hasattr(stream, "close")  # noqa: PT018, S101  # PIPE was asked for
-    descriptor = os.dup(stream.fileno())  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType, reportAttributeAccessIssue]  # checked by the assert
-    stream.close()  # pyright: ignore[reportUnknownMemberType, reportAttributeAccessIssue]  # checked by the assert
-    return descriptor
 
 
 class OpensshProcess(RelayedProcess):

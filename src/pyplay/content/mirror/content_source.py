@@ -20,11 +20,11 @@ from pyplay.content.mirror.layout import CONTENT
 from pyplay.content.mirror.network import NetworkMirror
 from pyplay.content.names import ContentKind
 from pyplay.content.network.urls import display_url, resolve_link
-from pyplay.content.server import Release
+from pyplay.content.server import Release, download_release
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
     from pyplay.content.names import ContentAddress
     from pyplay.content.network.web import Web
@@ -64,21 +64,8 @@ class MirrorServer:
         return self._release(ContentKind.ROLE, address, version or default_version(versions, read_history(document)))
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
-        """Download the archive to `target`.
-
-        Raises ContentError if it does not match the hashes that the mirror lists.
-        """
-        sha256 = self._web.download(release.url, target, progress=progress)
-        listed_hashes = [digest for digest in release.hashes if digest.startswith("zh:")]
-        if any(digest != f"zh:{sha256}" for digest in listed_hashes):
-            target.unlink(missing_ok=True)
-            message = (
-                f"{release.name} {release.version} from {display_url(release.url)} does not match the checksum that "
-                f"{self.url} lists"
-            )
-            raise ContentError.of(
-                "wrong-hash", message, help="report this to the mirror's maintainer; nothing was installed"
-            )
+        """Download the archive to `target`. Raises ContentError if it does not match the listed hashes."""
+        download_release(self._web, release, target, progress, source=self.url, kind="mirror")
 
     def _index(self, kind: ContentKind, address: ContentAddress) -> tuple[list[str], Any]:
         """Return the versions that an `index.json` lists, and the document."""
@@ -135,9 +122,8 @@ class DirectoryWeb:
     def __init__(self, root: Path) -> None:
         self._root = root.resolve()
 
-    def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
+    def json(self, url: str) -> tuple[Any, str]:
         """Return the JSON document at `url`, and `url`. Raises NotFoundError if there is no file."""
-        del headers
         path = self._path(url)
         try:
             return json.loads(path.read_bytes()), url
@@ -147,12 +133,8 @@ class DirectoryWeb:
             message = f"{path} cannot be read: {error}"
             raise ContentError.of("bad-mirror", message, help="see `pyplay mirror verify`") from error
 
-    def download(
-        self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
-        progress: Callable[[int, int | None], None] | None = None,
-    ) -> str:  # fmt: skip
+    def download(self, url: str, target: Path, *, progress: Callable[[int, int | None], None] | None = None) -> str:
         """Copy the file at `url` to `target`; return its SHA-256."""
-        del headers
         path = self._path(url)
         try:
             shutil.copyfile(path, target)

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import hashlib
 from base64 import b64encode
+from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from pyplay.content.errors import ContentError
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
     from pathlib import Path
 
-    from pyplay.content.mirror.archives import ArchiveEntry
 
 _SUPPORTED_SCHEMES = ("h1:", "zh:")
 
@@ -79,9 +79,5 @@ def _h1(path: Path) -> str:
     entries = read_entries(path)
     if any(b"\n" in entry.name for entry in entries):
         raise ContentError.of("bad-archive", f"{path} contains a file with a newline in its name", help="pack it again")
-    lines = (entry.sha256.encode() + b"  " + entry.name + b"\n" for entry in sorted(entries, key=_name))
+    lines = (entry.sha256.encode() + b"  " + entry.name + b"\n" for entry in sorted(entries, key=attrgetter("name")))
     return "h1:" + b64encode(hashlib.sha256(b"".join(lines)).digest()).decode()
-
-
-def _name(entry: ArchiveEntry) -> bytes:
-    return entry.name

@@ -11,13 +11,14 @@ from pyplay.content.errors import ContentError
 from pyplay.content.mirror.address import DEFAULT_HOST, OPENTOFU_HOST, ProviderAddress, is_platform, read_address
 from pyplay.content.mirror.constraints import Constraint
 from pyplay.content.mirror.network import base_url
-from pyplay.content.mirror.terraform_lock import read_terraform_lock
+from pyplay.content.network.cli_config import read_cli_config
 from pyplay.content.requirements import read_requirements, unknown_keys
+from pyplay.content.versions import is_version
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.source import inputs
 from pyplay.source.as_typed import in_requirements
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceMap, origin_of
+from pyplay.source.text import origin_of, origin_of_key
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
 
@@ -33,6 +34,7 @@ _KEYS = ("address", "versions", "newest", "platforms", "source", "unverified", "
 _REGISTRIES = {"terraform": DEFAULT_HOST, "opentofu": OPENTOFU_HOST}
 _KINDS = ("registry", "mirror", "directory")
 _MACHINES = {"x86_64": "amd64", "aarch64": "arm64", "i686": "386", "i386": "386", "armv7l": "arm", "armv6l": "arm"}
+_LOCK_HELP = "name a .terraform.lock.hcl that `terraform init` or `tofu init` has written"
 _SOURCE_HELP = "write `registry`, the https:// URL of a mirror, or the path of a directory of zips"
 
 
@@ -79,9 +81,9 @@ def read_providers(
         return []
     reader = _ProvidersReader(path, on_warning, platforms)
     if not is_list(entries):
-        reader.add_error(f"`{KEY}` is not a list", reader.key_origin(data, KEY), "start each entry with `- `")
+        reader.add_error(f"`{KEY}` is not a list", origin_of_key(data, KEY, path), "start each entry with `- `")
         entries = []
-    key_origin = reader.key_origin(data, KEY) if is_map(data) else Origin(str(path))
+    key_origin = origin_of_key(data, KEY, path)
     requirements = [requirement for entry in entries for requirement in reader.entry(entry, key_origin)]
     if reader.errors:
         raise ContentError(reader.errors)
@@ -113,10 +115,27 @@ def read_all(
 
 
 def _from_lock_file(path: Path, platforms: tuple[str, ...], location: ProviderLocation) -> list[ProviderRequirement]:
-    return [
-        ProviderRequirement(pin.address, (Constraint(pin.version),), 1, platforms, location, pin.origin, pin.hashes)
-        for pin in read_terraform_lock(path)
-    ]
+    """Return the providers that Terraform or OpenTofu has pinned in a `.terraform.lock.hcl`. Raises ContentError.
+
+    The hashes there are for all platforms, and do not say which is for which.
+    Source: Terraform's documentation, "Dependency Lock File".
+    """
+    providers: list[ProviderRequirement] = []
+    for block in (block for block in read_cli_config(path).blocks if block.type == "provider"):
+        version: Any = block.values.get("version")
+        hashes: Any = block.values.get("hashes", [])
+        if not (len(block.labels) == 1 and isinstance(version, str) and is_version(version) and is_list(hashes)):
+            message = "a provider needs an address, an exact `version` and a list of `hashes`"
+            raise ContentError.of("terraform-lock", message, block.origin, help=_LOCK_HELP)
+        try:
+            address = read_address(block.labels[0])
+        except ContentError as error:
+            raise error.with_origin(block.origin) from error
+        versions, texts = (Constraint(version),), tuple(map(str, hashes))
+        providers.append(ProviderRequirement(address, versions, 1, platforms, location, block.origin, texts))
+    if not providers:
+        raise ContentError.of("terraform-lock", f"{path} lists no provider", Origin(str(path)), help=_LOCK_HELP)
+    return providers
 
 
 def own_platform() -> str:
@@ -149,7 +168,7 @@ class _ProvidersReader:
         location = self._read(table, "source", lambda value: _parse_source(value, self._path.parent))
         unverified: Any = table.get("unverified", False)
         if not isinstance(unverified, bool) or (unverified and location is not None and location.kind == "directory"):
-            at = self.key_origin(table, "unverified")
+            at = origin_of_key(table, "unverified", self._path)
             self.add_error(
                 "`unverified` must be true or false, and applies only to registries and mirrors",
                 at,
@@ -174,7 +193,9 @@ class _ProvidersReader:
         self, table: dict[Any, Any], platforms: tuple[str, ...], location: ProviderLocation
     ) -> list[ProviderRequirement]:
         for key in (key for key in ("address", "versions", "newest", "clients") if key in table):
-            self.add_error(f"`{key}` cannot be used with `lock_file`", self.key_origin(table, key), "remove it")
+            self.add_error(
+                f"`{key}` cannot be used with `lock_file`", origin_of_key(table, key, self._path), "remove it"
+            )
         return (
             self._read(
                 table, "lock_file", lambda name: _from_lock_file(self._path.parent / str(name), platforms, location)
@@ -186,15 +207,10 @@ class _ProvidersReader:
         try:
             return read(table.get(key))
         except ContentError as error:
-            self.errors.extend(error.with_origin(self.key_origin(table, key)).diagnostics)
+            self.errors.extend(error.with_origin(origin_of_key(table, key, self._path)).diagnostics)
         except ValueError as error:
-            self.add_error(str(error), self.key_origin(table, key), "")
+            self.add_error(str(error), origin_of_key(table, key, self._path), "")
         return None
-
-    def key_origin(self, table: dict[Any, Any], key: Any) -> Origin:
-        if isinstance(table, SourceMap):
-            return table.key_origins.get(key) or table.origin or Origin(str(self._path))
-        return Origin(str(self._path))
 
     def add_error(self, message: str, origin: Origin, help_: str) -> None:
         self.errors.append(Diagnostic("requirements", message, origin, help=help_))

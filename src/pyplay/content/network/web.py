@@ -29,14 +29,11 @@ _MAX_DOCUMENT_SECONDS = 300.0
 class Web(Protocol):
     """The interface for fetching documents and archives."""
 
-    def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
+    def json(self, url: str) -> tuple[Any, str]:
         """Return the JSON document at `url`, and its URL after redirects. Raises NotFoundError for 404."""
         ...
 
-    def download(
-        self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
-        progress: Callable[[int, int | None], None] | None = None,
-    ) -> str:  # fmt: skip
+    def download(self, url: str, target: Path, *, progress: Callable[[int, int | None], None] | None = None) -> str:
         """Download `url` to `target` and return its SHA-256 in hexadecimal.
 
         `progress` receives the bytes so far, and the total if the server reports it.
@@ -111,27 +108,24 @@ class HttpWeb:
 
         return _parse_json(self._retries.run(url, post), url)
 
-    def download(
-        self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
-        progress: Callable[[int, int | None], None] | None = None,
-    ) -> str:  # fmt: skip
+    def download(self, url: str, target: Path, *, progress: Callable[[int, int | None], None] | None = None) -> str:
         """Download `url` to `target` and return its SHA-256.
 
         An interrupted download, even from an earlier run, is resumed if the server supports that.
         """
         download = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or (lambda _done, _total: None))
-        self._retries.run(url, lambda: self._download_rest(download, url, headers or {}), lambda: download.size)
+        self._retries.run(url, lambda: self._download_rest(download, url), lambda: download.size)
         return download.finish()
 
-    def _download_rest(self, download: Download, url: str, headers: Mapping[str, str]) -> None:
+    def _download_rest(self, download: Download, url: str) -> None:
         try:
-            response = self._open(url, {**headers, **download.headers}, self._archive_credentials)
+            response = self._open(url, download.headers, self._archive_credentials)
         except StatusError as error:
             if error.status != 416:
                 raise
             error.response.close()
             download.discard_resume_state()
-            response = self._open(url, headers, self._archive_credentials)
+            response = self._open(url, {}, self._archive_credentials)
         with response:
             _check_encoding(response, url)
             download.receive(response, timeout=self.timeout, clock=self._clock)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from datetime import date, datetime
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import yaml
 from jinja2 import Undefined, pass_environment
@@ -24,6 +24,9 @@ from pyplay.templating.filters.plain import (
 )
 from pyplay.templating.filters.yaml_dump import Dumper
 from pyplay.templating.identity import with_shared_containers
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
 
 _TAGLESS = "tagless"
 _INTERNAL_PROFILES = (
@@ -233,14 +236,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
     if not isinstance(value, (str, bytes)):
         note_deprecated(environment, "from-yaml-object", kind=type_name(value))
         return value
-    check_yaml_size(value)
-    try:
-        data = yaml.load(str(value) if isinstance(value, str) else value, Loader=BoundedLoader)  # noqa: S506  # a safe loader
-    except yaml.YAMLError as error:
-        raise FilterError(f"{_describe_yaml_error(error)}") from error
-    check_aliases(data, value)
-    check_bounds(data)
-    return data
+    return _load_yaml(value, lambda text: yaml.load(text, Loader=BoundedLoader))  # noqa: S506  # a safe loader
 
 
 def from_yaml_all(value: Any) -> Any:
@@ -249,14 +245,18 @@ def from_yaml_all(value: Any) -> Any:
         return []
     if not isinstance(value, (str, bytes)):
         return value
-    check_yaml_size(value)
+    return _load_yaml(value, lambda text: list(yaml.load_all(text, Loader=BoundedLoader)))
+
+
+def _load_yaml(text: str | bytes, load: Callable[[str | bytes], object]) -> object:
+    check_yaml_size(text)
     try:
-        documents = list(yaml.load_all(str(value) if isinstance(value, str) else value, Loader=BoundedLoader))
+        data = load(str(text) if isinstance(text, str) else text)
     except yaml.YAMLError as error:
-        raise FilterError(f"{_describe_yaml_error(error)}") from error
-    check_aliases(documents, value)
-    check_bounds(documents)
-    return documents
+        raise FilterError(_describe_yaml_error(error)) from error
+    check_aliases(data, text)
+    check_bounds(data)
+    return data
 
 
 def _describe_yaml_error(error: yaml.YAMLError) -> str:

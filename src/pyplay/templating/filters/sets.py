@@ -36,7 +36,7 @@ def unique(environment: Environment, value: Any, case_sensitive: Any = None, att
     mappings is an error if `attribute` or `case_sensitive=false` is given.
     """
     strict = attribute is not None or (case_sensitive is not None and not case_sensitive)
-    get: Callable[[Any], Any] = make_attrgetter(environment, attribute) if attribute is not None else _identity
+    get: Callable[[Any], Any] = make_attrgetter(environment, attribute)  # the item itself, if that is None
     unique_items: dict[Any, Any] = {}
     for item in as_list(value):
         key = get(item)
@@ -46,10 +46,6 @@ def unique(environment: Environment, value: Any, case_sensitive: Any = None, att
             )
         unique_items.setdefault(key.lower() if isinstance(key, str) and not case_sensitive else freeze(key), item)
     return list(unique_items.values())
-
-
-def _identity(item: Any) -> Any:
-    return item
 
 
 def union(first: Any, second: Any) -> list[Any]:

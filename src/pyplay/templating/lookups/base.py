@@ -15,14 +15,16 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.source import inputs
+from pyplay.source.shapes import Variables
 from pyplay.source.text import may_be_evaluated
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.errors import PluginError
 from pyplay.templating.lookups.search import find_file, find_in_role_tasks
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
+    from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
@@ -71,7 +73,7 @@ class TemplarLike(Protocol):
         """Render the text of a template file. If the text is a single expression, return its value, not a string."""
         ...
 
-    def with_vars(self, extra: Mapping[str, Any]) -> TemplarLike:
+    def with_vars(self, extra: Variables) -> TemplarLike:
         """Return a templar in which the variables `extra` take precedence over all others."""
         ...
 
@@ -86,12 +88,6 @@ def _discard_warning(_: Diagnostic) -> None:
 
 def _discard_secret(_: str) -> None:
     """Do nothing: without a run, there is no output to mask."""
-
-
-class SettingsLike(Protocol):
-    """Settings, read by attribute."""
-
-    def __getattr__(self, name: str) -> Any: ...
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +107,7 @@ class LookupCall:
 
     templar: TemplarLike
     variables: Variables = field(default_factory=dict[str, Any])
-    settings: SettingsLike | None = None
+    settings: Settings | None = None
     inventory_hostnames: Callable[[str], list[str]] = _no_inventory
     read_bytes: Callable[[str], bytes] | None = None
     on_warning: Callable[[Diagnostic], None] = _discard_warning

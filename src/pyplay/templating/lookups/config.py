@@ -11,11 +11,11 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import inputs
 from pyplay.source.prefixes import CORE_PREFIXES
+from pyplay.templating.lookup_call import find_lookup
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, warn_unknown
 
 if TYPE_CHECKING:
-    from pyplay.config.settings import Settings
     from pyplay.templating.lookups.base import LookupCall
 
 
@@ -43,7 +43,7 @@ def config(
         raise LookupFailed("lookup 'config': Both plugin_type and plugin_name are needed, or neither")
     if call.settings is None:
         raise LookupFailed("lookup 'config': settings are not available here")
-    catalogue = Catalogue(cast("Settings", call.settings), os.environ, inputs.getcwd())
+    catalogue = Catalogue(call.settings, os.environ, inputs.getcwd())
     with_origin = boolean(show_origin, "config", "show_origin")
     values: list[Any] = []
     for term in as_terms(terms):
@@ -80,8 +80,6 @@ def _lookup_plugin(type_: str, plugin: str, call: LookupCall) -> Any:
     """Return a user's or collection's lookup plugin, or None for any other plugin."""
     if type_ != "lookup":
         return None
-    from pyplay.templating.lookup_call import find_lookup  # noqa: PLC0415  # avoids an import cycle
-
     try:
         lookup = find_lookup(cast("Any", call.templar), plugin)
     except LookupFailed as error:

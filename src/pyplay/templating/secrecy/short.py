@@ -64,7 +64,7 @@ def _plain(value: Any) -> Any:
     return value if isinstance(value, bool) else str.__str__(value) if isinstance(value, str) else as_plain(value)
 
 
-def is_from_vault(raw: Any, origin: Origin | None) -> bool:
+def is_from_vault(raw: object, origin: Origin | None) -> bool:
     """Whether the unrendered value `raw` was encrypted, either inline or as part of a file.
 
     `origin` is the origin of the key that holds the value.

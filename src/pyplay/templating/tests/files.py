@@ -55,8 +55,6 @@ def is_mount(value: Any) -> bool:
 
 def is_absolute(value: Any) -> bool:
     """Whether a path is absolute; the disk is not looked at."""
-    if not isinstance(value, (str, os.PathLike)):
-        raise FilterError(f"needs a path, not {type_name(value)}: {short_repr(value)}")
     return os.path.isabs(_path(value))
 
 
