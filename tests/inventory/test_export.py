@@ -11,9 +11,8 @@ from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.inventory.export import InventoryView, json_text
-from pyplay.inventory.show import toml_text
+from pyplay.inventory.show import toml_text, yaml_text
 from pyplay.inventory.varfiles import VarsFiles
-from pyplay.inventory.yaml_text import yaml_text
 from pyplay.source.text import Trusted
 from pyplay.source.vault import Secret, VaultText
 

@@ -13,8 +13,8 @@ from pyplay.config.settings import Settings
 from pyplay.inventory.export import InventoryView, json_text
 from pyplay.inventory.load import load_inventory
 from pyplay.inventory.patterns import select
+from pyplay.inventory.show import yaml_text
 from pyplay.inventory.varfiles import VarsFiles
-from pyplay.inventory.yaml_text import yaml_text
 
 ORACLE = os.environ.get("PYPLAY_ORACLE", "")
 pytestmark = [

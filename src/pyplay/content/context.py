@@ -14,8 +14,8 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from pyplay.content.errors import ContentError
+from pyplay.content.lock import mirror_name, mirror_versions
 from pyplay.content.metadata import sha256_of
-from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import SourceType
 from pyplay.content.network.urls import display_url
 from pyplay.content.repository import clone

@@ -14,8 +14,7 @@ from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.galaxy import GalaxyServer
 from pyplay.content.mirror.content_source import DirectoryWeb, MirrorServer
 from pyplay.content.mirror.network import NetworkMirror, base_url
-from pyplay.content.mirror.registry import Registry
-from pyplay.content.mirror.services import read_services
+from pyplay.content.mirror.registry import Registry, read_services
 from pyplay.content.mirror.zips import ZipDirectory
 from pyplay.content.names import DEFAULT_HOST, ContentKind
 from pyplay.content.network.credentials import basic, read_credentials, read_netrc

@@ -10,6 +10,7 @@ lines.
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 from collections.abc import Mapping
@@ -18,7 +19,7 @@ from urllib.parse import quote, unquote
 
 from pyplay.content.errors import ContentError
 from pyplay.content.names import ContentKind, is_collection_name, is_role_name
-from pyplay.content.versions import is_version
+from pyplay.content.versions import is_tag, is_version
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.source.decoding import decode_utf8, to_utf8
@@ -212,3 +213,24 @@ def _bad_line_error(line: str, origin: Origin) -> Diagnostic:
         return Diagnostic("bad-lock", message, origin, help="upgrade pyplay")
     message = "each line of the lock must have the form `KIND NAME VERSION [PLATFORM] SOURCE HASH…`"
     return Diagnostic("bad-lock", message, origin, help="remove the line and run `pyplay install -r` again")
+
+
+def mirror_name(name: str) -> str:
+    """Return `name` if it has the form OWNER.NAME. Otherwise use the owner `local`: `nginx` → `local.nginx`.
+
+    Mirrors need an OWNER.NAME and a version for everything, but a role from a repository or directory may have neither.
+    """
+    parts = name.split(".")
+    return name if len(parts) == 2 and all(parts) else "local." + "_".join(parts)
+
+
+def mirror_versions(entry: LockEntry) -> list[str]:
+    """Return the versions under which a mirror may list `entry`, the preferred one first.
+
+    A role may have no version, or its version may be a branch that has moved since it was mirrored. Such a role gets a
+    version derived from its content hash, such as `0-3fa9c1d2e4b7`.
+    """
+    versions = [entry.version] if is_tag(entry.version) else []
+    if entry.kind is ContentKind.COLLECTION or (versions and entry.by_name):
+        return versions
+    return [*versions, "0-" + hashlib.sha256(entry.content_hash.encode()).hexdigest()[:12]]

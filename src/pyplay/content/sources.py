@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, TypeVar
 from urllib.parse import urlsplit
 
 from pyplay.content.errors import ContentError, NotFoundError
-from pyplay.content.mirror_names import mirror_name, mirror_versions
+from pyplay.content.lock import mirror_name, mirror_versions
 from pyplay.content.names import DEFAULT_HOST, ContentKind, address_of
 from pyplay.startup.dataclass import dataclass, replace
 

@@ -128,3 +128,9 @@ class WorkerError(PyplayError):
     def __init__(self, message: str, *, is_bug: bool = False) -> None:
         super().__init__(message)
         self.is_bug = is_bug
+
+
+def not_on_cluster(what: str, origin: Origin | None = None, instead: str = "") -> Diagnostic:
+    """Return the error that `what` cannot be used on a cluster. `instead` suggests something that can."""
+    hint = f"{instead and f'{instead}, or '}run this with --executor local"
+    return Diagnostic("not-on-cluster", f"{what} cannot be used on a cluster", origin, help=hint)

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.model import INVALID_IN_GROUP_NAMES
-from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.source.booleans import read_boolean
+from pyplay.source.shapes import as_list, as_mapping
 from pyplay.source.text import SourceList, SourceMap, Trusted, origin_of
 from pyplay.startup.dataclass import dataclass
 

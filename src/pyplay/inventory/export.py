@@ -13,9 +13,9 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.layers import host_layers
-from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.combining import combine_layers
+from pyplay.source.shapes import as_list, as_mapping
 from pyplay.source.text import Trusted
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 

@@ -14,8 +14,8 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.constructed import check_options, require_render, uses_extra_vars
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.ranges import MAX_NAMES
-from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.source import limits
+from pyplay.source.shapes import as_list, as_mapping
 from pyplay.source.text import SourceMap, origin_of, origin_of_key
 
 if TYPE_CHECKING:

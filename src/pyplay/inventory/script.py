@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.inventory.fragment import Fragment, GroupPart
-from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.inventory.trust import plain, trusted
 from pyplay.source import inputs
 from pyplay.source.decoding import explain_failed_start
+from pyplay.source.shapes import as_list, as_mapping
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,12 +5,16 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Any, Literal
 
+import yaml
+
 from pyplay.inventory.export import json_text, plain
-from pyplay.inventory.shapes import as_list, as_mapping
-from pyplay.inventory.yaml_text import yaml_text
+from pyplay.remote.module_utils.no_log import MASK
+from pyplay.source.shapes import as_list, as_mapping
+from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted
+from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
     from pyplay.inventory.export import InventoryView
 
@@ -59,3 +63,53 @@ def _writable(value: Any) -> Any:
     if (items := as_list(value)) is not None:
         return list(map(_writable, items))
     return "" if value is None else value if isinstance(value, int | float | dt.date | dt.time) else str(value)
+
+
+class _Dumper(yaml.SafeDumper):
+    """PyYAML's safe dumper, extended to pyplay's types. Shared lists and mappings become anchors and aliases."""
+
+    def ignore_aliases(self, data: Any) -> bool:  # PyYAML calls this for each value
+        """Never use an alias for a date. PyYAML already treats all other scalars this way."""
+        return isinstance(data, dt.date) or bool(super().ignore_aliases(data))  # pyright: ignore[reportUnknownMemberType]  # untyped in the stubs
+
+
+class _RevealingDumper(_Dumper):
+    """Shows text from encrypted files unmasked."""
+
+
+def yaml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
+    """Return `data` as YAML with sorted keys. Individually encrypted values keep their `!vault` tag.
+
+    Values from fully encrypted files are replaced by asterisks, unless `reveal` is set.
+    """
+    dumper = _RevealingDumper if reveal else _Dumper
+    dump: Callable[..., str] = yaml.dump
+    return dump(data, Dumper=dumper, default_flow_style=False, allow_unicode=True)
+
+
+def _represent_text(dumper: yaml.SafeDumper, value: str) -> yaml.Node:
+    return dumper.represent_str(str.__str__(value))
+
+
+def _vault(dumper: yaml.SafeDumper, value: VaultText) -> yaml.Node:
+    return dumper.represent_scalar("!vault", str.__str__(value), style="|")  # pyright: ignore[reportUnknownMemberType]  # untyped in the stubs
+
+
+def _secret(dumper: yaml.SafeDumper, value: object) -> yaml.Node:
+    del value
+    return dumper.represent_str(MASK)
+
+
+def _revealed(dumper: Any, value: float | dt.date) -> yaml.Node:
+    return dumper.represent_data(as_plain(value))
+
+
+for _dumper in (_Dumper, _RevealingDumper):
+    _dumper.add_representer(Trusted, _represent_text)
+    _dumper.add_representer(TemplateKey, _represent_text)
+    _dumper.add_representer(Secret, _secret if _dumper is _Dumper else _represent_text)
+    _dumper.add_representer(VaultText, _vault)
+    for _scalar in SECRET_SCALARS:
+        _dumper.add_representer(_scalar, _secret if _dumper is _Dumper else _revealed)
+    _dumper.add_representer(SourceMap, yaml.SafeDumper.represent_dict)
+    _dumper.add_representer(SourceList, yaml.SafeDumper.represent_list)

@@ -13,7 +13,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.model import merge_vars
 from pyplay.inventory.ranges import HostRangeError, expand_host
-from pyplay.inventory.shapes import as_list, as_mapping
+from pyplay.source.shapes import as_list, as_mapping
 from pyplay.source.text import SourceMap, origin_of, origin_of_key
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.source import limits
+from pyplay.source.shapes import as_list, as_mapping
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.vault import VaultText
 

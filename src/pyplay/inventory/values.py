@@ -12,8 +12,8 @@ import re
 import warnings
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.inventory.shapes import as_mapping
 from pyplay.source.decoding import NO_BREAK_SPACES
+from pyplay.source.shapes import as_mapping
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.startup.patterns import late_pattern
 

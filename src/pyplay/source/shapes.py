@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, TypeAlias, TypeGuard
+from typing import Any, TypeAlias, TypeGuard, cast
 
 JsonValue: TypeAlias = "bool | int | float | str | Sequence[JsonValue] | Mapping[str, JsonValue] | None"
 JsonObject: TypeAlias = Mapping[str, Any]
@@ -34,3 +34,13 @@ def is_scope_name(text: str) -> bool:
     Such names become database keys and parts of file names.
     """
     return len(text.encode("utf-8", "replace")) <= 500 and text.strip().isprintable()
+
+
+def as_mapping(value: object) -> Mapping[Any, Any] | None:
+    """Return `value` if it is a mapping, else None."""
+    return cast("Mapping[Any, Any]", value) if isinstance(value, Mapping) else None
+
+
+def as_list(value: object) -> list[Any] | None:
+    """Return `value` if it is a list, else None."""
+    return cast("list[Any]", value) if isinstance(value, list) else None

@@ -1,8 +1,9 @@
-"""The directory in which pyplay keeps what it remembers between runs for one user."""
+"""What pyplay remembers between runs for one user: its directory, and names that sort by time."""
 
 from __future__ import annotations
 
 import os
+import time
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -18,3 +19,10 @@ def state_directory(environ: Mapping[str, str]) -> str:
     if not state.startswith("/"):
         state = f"{environ.get('HOME') or os.path.expanduser('~')}/.local/state"  # noqa: PTH111  # never raises
     return f"{state}/pyplay"
+
+
+def timed_name() -> str:
+    """Return a unique name for something that happens now. Such names sort by time."""
+    seconds, fraction = divmod(time.time(), 1)
+    moment = time.strftime("%Y%m%d-%H%M%S", time.gmtime(seconds))
+    return f"{moment}-{int(fraction * 0x1000):03x}{os.urandom(2).hex()}"

@@ -36,7 +36,7 @@ from pyplay.templating.omit import OMIT
 from pyplay.templating.rendering import RenderState
 from pyplay.templating.result_size import check_repetition
 from pyplay.templating.secrets import SecretTexts
-from pyplay.templating.template_source import decode_template, warn_of_bom
+from pyplay.templating.text_files import decode_template, warn_of_bom
 from pyplay.templating.undefined import MissingElse, Undefined
 from pyplay.templating.values import concat, finish
 

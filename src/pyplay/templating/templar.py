@@ -20,17 +20,16 @@ from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList
 from pyplay.templating.context import VarsView
-from pyplay.templating.defined import defined_members
 from pyplay.templating.identity import IDENTITIES
-from pyplay.templating.integers import MAY_HOLD_INTEGERS, check_integers
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.omit import OMIT
+from pyplay.templating.result_size import MAY_HOLD_INTEGERS, check_integers
 from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
 from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, deferred_error
-from pyplay.templating.values import UnstorableError, finish
+from pyplay.templating.values import UnstorableError, defined_members, finish
 from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateSyntaxError
 
+from pyplay.diagnostics.encodings import encoding_of
 from pyplay.diagnostics.errors import AuthorError, TemplateError
-from pyplay.diagnostics.model import Origin
+from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import inputs
-from pyplay.source.decoding import BOM
+from pyplay.source.decoding import BOM, NOT_UTF8
 from pyplay.source.text import Trusted
 from pyplay.startup.patterns import late_pattern
 from pyplay.templating import errors
-from pyplay.templating.template_source import warn_of_bom
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import concat, finish, text_of
 
@@ -155,3 +155,25 @@ def _parse_option(name: str, value: str, origin: Origin | None) -> Any:
     if value[:1] in ("'", '"') and value[-1:] == value[:1]:
         value = value[1:-1]
     return re.sub(r"\\[nrt\\]", lambda match: _ESCAPES[match[0]], value)
+
+
+def decode_template(data: bytes, path: str) -> str:
+    """Return the text of the template at `path`, with its BOM and stray bytes (see `source.decoding`).
+
+    Its bytes reach the output unchanged, so nothing is normalised here.
+    Raises TemplateError for UTF-16. ansible-core finds no `{{` in such a file, and installs it without rendering it.
+    """
+    encoding = encoding_of(data)
+    if not encoding.startswith("utf-8"):
+        message = f"the template {path} is not UTF-8 text, but {encoding[:6].upper()}"
+        hint = "save it as UTF-8; if the host needs another encoding, set output_encoding"
+        raise TemplateError([Diagnostic(NOT_UTF8, message, Origin(path, 1), help=hint, source="")])
+    return data.decode("utf-8", "surrogateescape")
+
+
+def warn_of_bom(notices: list[Diagnostic], path: str | None) -> None:
+    """Add the warning for a template that starts with a byte order mark to `notices`."""
+    message = f"the template {path} starts with a byte order mark (BOM), which is copied to the output"
+    hint = "unless the host needs it, save the template as UTF-8 without a BOM"
+    origin = Origin(path, 1) if path else None
+    notices.append(Diagnostic("template-bom", message, origin, help=hint, severity=Severity.WARNING, source=""))

@@ -27,7 +27,7 @@ from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
 from pyplay.templating.syntax import has_template
-from pyplay.templating.undefined import MissingElse, Undefined
+from pyplay.templating.undefined import MissingElse, Undefined, is_failed
 from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
@@ -242,3 +242,21 @@ def concat(parts: Iterable[Any]) -> Any:
     if not outputs:
         return None
     return outputs[0] if len(outputs) == 1 else "".join([text_of(part) for part in outputs])
+
+
+def defined_members(value: Any) -> Any:
+    """Convert `value` to plain data, as `finish` does, but leave undefined items out of lists and mappings.
+
+    Raises UndefinedUse if `value` itself is undefined, or if computing an item failed.
+    """
+    if isinstance(value, dict):
+        pairs = cast("dict[Any, Any]", value).items()
+        return {finish(key): defined_members(item) for key, item in pairs if not _is_missing(item)}
+    if isinstance(value, list):
+        items = cast("list[Any]", value)
+        return [defined_members(item) for item in items if not _is_missing(item)]
+    return finish(value)
+
+
+def _is_missing(item: object) -> bool:
+    return isinstance(item, Undefined) and not is_failed(item)

@@ -12,12 +12,14 @@ Source: Ansible documentation, "Special variables". The precedence was observed 
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.members import short_hostname
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.source import inputs
+from pyplay.source.reads import NAME_CACHE_SIZE, may_be_fact
 from pyplay.source.text import Computed, Trusted, mark_trusted, origin_of
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.scope import MISSING, Missing, SelfReference
@@ -300,3 +302,16 @@ FALLBACKS: dict[str, Getter] = {
     "ansible_ssh_pipelining": lambda scope: scope.manager.settings.pipelining,
 }
 """Defaults of connection variables. Tasks see them, but `hostvars` does not. Source: observed in ansible-core."""
+
+
+_MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys()
+
+
+@lru_cache(NAME_CACHE_SIZE)
+def may_be_injected(name: str) -> bool:
+    """Whether the fact `name` may also be a variable (`inject_facts_as_vars`).
+
+    This is false for magic variables, and for most that pyplay reads. Facts come from the host, so they must not be
+    able to replace variables such as `ansible_connection`.
+    """
+    return name not in _MAGIC_NAMES and may_be_fact(name)

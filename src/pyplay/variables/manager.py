@@ -7,7 +7,7 @@ have their own manager.
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 from pyplay.inventory.layers import host_layers
 from pyplay.inventory.members import Host
@@ -28,13 +28,13 @@ if TYPE_CHECKING:
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.inventory.layers import VarsSource
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.templar import Templar
-    from pyplay.variables.plugin_sources import PluginSources
     from pyplay.variables.precedence import Stack, Values
     from pyplay.variables.store import Store
 
@@ -285,3 +285,20 @@ class VariableManager:
             self._host_layers.clear()
             self._host_templars.clear()
             self._groups = None
+
+
+class PluginSources(Protocol):
+    """The vars plugins of a run. Sources are listed lowest precedence first."""
+
+    def add_folder(self, folder: str) -> None:
+        """Add the plugins in `folder`."""
+
+    def sources_for_inventory(self, inventory: Inventory) -> list[VarsSource]:
+        """Return the sources of variables for the inventory's own directories."""
+        ...
+
+    def sources_for(
+        self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles]
+    ) -> list[VarsSource]:
+        """Return the sources of variables for `directories`, with `files` among them."""
+        ...

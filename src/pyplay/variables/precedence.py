@@ -17,9 +17,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
-from pyplay.variables.facts import may_be_injected
 from pyplay.variables.layers import StaticVars
-from pyplay.variables.magic import HOST_MAGIC
+from pyplay.variables.magic import HOST_MAGIC, may_be_injected
 from pyplay.variables.store import UNEXPECTED_PREFIX
 
 if TYPE_CHECKING:

@@ -14,8 +14,7 @@ from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
-from pyplay.variables.facts import may_be_injected
-from pyplay.variables.magic import FALLBACKS, MAGIC
+from pyplay.variables.magic import FALLBACKS, MAGIC, may_be_injected
 from pyplay.variables.precedence import FACTS, UNEXPECTED_FACTS
 
 if TYPE_CHECKING:

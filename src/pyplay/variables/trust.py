@@ -71,7 +71,7 @@ def _names_read(raw_values: Iterable[Any], templar: Templar, test: Callable[[obj
     return names
 
 
-def render_with_trust(name: str, raw: object, templar: Templar) -> Any:
+def render_with_trust(name: str, raw: Any, templar: Templar) -> Any:
     """Render `raw`, the new value of the variable `name`. Mark the result as trusted if rendering read no data.
 
     A string that looks like a template is never marked. Strings inside lists and mappings are marked only if `name` is

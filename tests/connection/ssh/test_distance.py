@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hosts import embedded, ssh_options
 
-from pyplay.connection.ssh.distance import is_far
+from pyplay.connection.ssh.connection import is_far
 
 if TYPE_CHECKING:
     from pathlib import Path

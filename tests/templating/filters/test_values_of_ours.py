@@ -23,7 +23,7 @@ from pyplay.templating.filters.serialization import from_json, from_yaml, to_jso
 from pyplay.templating.filters.sets import difference, intersect, symmetric_difference, union, unique
 from pyplay.templating.filters.vaulting import unvault, vault
 from pyplay.templating.secrets import SecretTexts
-from pyplay.templating.tests.vaults import vault_encrypted
+from pyplay.templating.tests.marks import vault_encrypted
 
 WORD = Trusted("{{ x }}", Origin("a.yml", 1, 1))
 DATA = SourceMap({"a": WORD, "l": SourceList([WORD, Secret("s3")])})

@@ -1,12 +1,17 @@
-"""Engines for plain LXC containers (`lxc-attach`) and for libvirt's LXC containers (`virsh`).
+"""Engines for LXC containers: plain ones (`lxc-attach`), libvirt's (`virsh`), and those of LXD and Incus (`exec`).
 
-Source: lxc-attach(1), virsh(1).
+Source: lxc-attach(1), virsh(1), `lxc exec --help`, `incus exec --help`.
 """
 
 from __future__ import annotations
 
+import shlex
+from functools import partial
+
 from pyplay.config.setting import SettingKind
 from pyplay.connection.containers.base import ROOT, CommandPrefix, Engine, EngineTarget, option
+
+AS_USER = 'exec "$0" "$@"'
 
 
 def enter_lxc(target: EngineTarget) -> CommandPrefix:
@@ -47,3 +52,47 @@ LIBVIRT_LXC = Engine(
         ),
     ),
 )
+
+
+def enter_lxd(target: EngineTarget, *, program: str) -> CommandPrefix:
+    """Return `lxc … exec … REMOTE:INSTANCE --`, plus the command that switches from root to the user.
+
+    lxc and incus accept only numeric user ids, so `su` does the switch, as in Ansible.
+    """
+    options = target.options
+    become: list[str] = []
+    if target.user is not None and target.user != ROOT:
+        su = shlex.split(options.get("become_method") or "/bin/su")
+        become = [*su, "-s", "/bin/sh", target.user, "-c", AS_USER]
+    return CommandPrefix(
+        argv=(
+            program,
+            *(["--project", options["project"]] if options.get("project") else []),
+            "exec",
+            "--force-interactive" if target.pty else "--force-noninteractive",
+            f"{options.get('remote') or 'local'}:{target.address}",
+            "--",
+            *become,
+        )
+    )
+
+
+def _lxd_engine(name: str, program: str) -> Engine:
+    """Return the engine for LXD or for its fork Incus, which has the same command line."""
+    return Engine(
+        name=name,
+        names=frozenset({name, f"community.general.{name}"}),
+        prefix_for=partial(enter_lxd, program=program),
+        hosts=(f"ansible_{name}_host",),
+        shells=("ansible_executable", f"ansible_{name}_executable"),
+        default_user=ROOT,
+        options=(
+            option("project", f"ansible_{name}_project", "The project of the instance."),
+            option("remote", f"ansible_{name}_remote", "The server of the instance."),
+            option("become_method", f"{name}_become_method", "The program that switches to a user other than root."),
+        ),
+    )
+
+
+LXD = _lxd_engine("lxd", "lxc")
+INCUS = _lxd_engine("incus", "incus")

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.connection.containers.chroot import CHROOT, NSPAWN
+from pyplay.connection.containers.chroot import CHROOT, IOCAGE, JAIL, MACHINECTL, NSPAWN
 from pyplay.connection.containers.docker import DOCKER
-from pyplay.connection.containers.jail import IOCAGE, JAIL
 from pyplay.connection.containers.kubectl import KUBECTL, OC
-from pyplay.connection.containers.lxc import LIBVIRT_LXC, LXC
-from pyplay.connection.containers.lxd import INCUS, LXD
-from pyplay.connection.containers.machinectl import MACHINECTL
+from pyplay.connection.containers.lxc import INCUS, LIBVIRT_LXC, LXC, LXD
 from pyplay.connection.containers.nsenter import NSENTER
 from pyplay.connection.containers.podman import BUILDAH, PODMAN
 from pyplay.connection.kinds import NETWORK_KINDS, WINDOWS_KINDS

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import base64
+import socket
+import struct
 from typing import TYPE_CHECKING, Any, cast
 
 import asyncssh
@@ -12,7 +14,6 @@ from asyncssh import constants
 from pyplay.connection.peer import HostKey
 from pyplay.connection.shells import command_line
 from pyplay.connection.ssh.acks import acknowledge_as_usual
-from pyplay.connection.ssh.distance import is_far
 from pyplay.connection.ssh.failures import text_of
 from pyplay.connection.ssh.process import RAW_TERMINAL_MODES, SshProcess
 from pyplay.diagnostics.errors import HostUnreachable
@@ -25,6 +26,18 @@ if TYPE_CHECKING:
 SESSION_TIMEOUT = 30.0
 """Seconds that a server gets to open a session. That is generous, as it only has to start a process."""
 MAX_CONNECTIONS = 8  # per host; more than one is needed only if the server limits sessions (MaxSessions)
+
+SLOW_ROUND_TRIP = 0.005
+"""The round-trip time, in seconds, above which saving bytes matters more than saving host CPU time.
+
+A new TCP connection sends only about 14 KB before it waits for an acknowledgement (RFC 6928). So a longer first message
+costs an extra round trip.
+"""
+
+_TCP_INFO_SIZE = 152
+# The offset of `tcpi_min_rtt` (microseconds) in linux/tcp.h. The minimum is used because the average would include a
+# busy host's delays.
+_MIN_RTT_OFFSET = 148
 
 
 class SshConnection:
@@ -148,3 +161,17 @@ async def _wait_closed(connection: asyncssh.SSHClientConnection) -> None:
             await connection.wait_closed()
     except TimeoutError:
         connection.abort()
+
+
+def is_far(connection: asyncssh.SSHClientConnection) -> bool:
+    """Whether the kernel has measured a slow round trip. True if unknown, as outside Linux or behind a jump host."""
+    sock = connection.get_extra_info("socket")
+    if sock is None or connection.get_extra_info("remote_peername") is not None:
+        return True
+    try:
+        tcp_info = sock.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _TCP_INFO_SIZE)
+    except (OSError, AttributeError):
+        return True
+    return (
+        len(tcp_info) < _TCP_INFO_SIZE or struct.unpack_from("I", tcp_info, _MIN_RTT_OFFSET)[0] >= SLOW_ROUND_TRIP * 1e6
+    )

@@ -6,13 +6,13 @@ import asyncio
 import copy
 import shutil
 from dataclasses import field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import asyncssh
 
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.texts import DEFAULT_IDENTITIES, PASSPHRASE_ATTEMPTS
-from pyplay.connection.ssh.agent import Agent
+from pyplay.connection.ssh import internals
 from pyplay.connection.ssh.host_keys import is_small
 from pyplay.connection.ssh.key_files import KeyFile, UnsupportedCertificateError, read_certificate, read_key_file
 from pyplay.startup.dataclass import dataclass
@@ -215,3 +215,33 @@ def _offer_inline_key(offered: OfferedKeys, text: str, passphrase: str | None, r
         offered.tried.append("ansible_private_key")
     except (asyncssh.KeyEncryptionError, asyncssh.KeyImportError) as error:
         offered.tried.append(f"ansible_private_key ({error})")
+
+
+class Agent:
+    """One agent, which is connected on first use. `refused` holds the public keys with which it would not sign."""
+
+    def __init__(self, path: str) -> None:
+        self.refused: set[bytes] = set()
+        self._client = asyncssh.SSHAgentClient(path)
+        self._sign: Any = getattr(self._client, internals.AGENT_SIGN, None)
+        if self._sign is not None:
+            setattr(self._client, internals.AGENT_SIGN, self._sign_and_record)
+
+    async def keys(self) -> list[asyncssh.SSHKeyPair]:
+        """Return the agent's keys and certificates, or none if it cannot be reached."""
+        try:
+            return list(await self._client.get_keys())
+        except (ValueError, OSError, asyncssh.Error):
+            return []
+
+    async def close(self) -> None:
+        """Disconnect."""
+        self._client.close()
+        await self._client.wait_closed()
+
+    async def _sign_and_record(self, public_key: bytes, *arguments: Any) -> bytes:
+        try:
+            return await self._sign(public_key, *arguments)
+        except ValueError:
+            self.refused.add(public_key)
+            raise

@@ -17,6 +17,7 @@ from urllib.parse import quote
 
 from pyplay.content.choice import select_content
 from pyplay.content.errors import ContentError
+from pyplay.content.lock import mirror_name, mirror_versions
 from pyplay.content.metadata import requires_ansible, role_dependencies, role_root, sha256_of
 from pyplay.content.mirror.content_source import PLATFORM, directory_of
 from pyplay.content.mirror.documents import Package, index_document, packages_document, read_index, read_packages
@@ -32,7 +33,6 @@ from pyplay.content.mirror.staging import (
     remove_files,
     write_document,
 )
-from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import DEFAULT_HOST, ContentAddress, ContentKind, SourceType, address_of, is_collection_name
 from pyplay.content.pack import pack_role
 from pyplay.content.site import ROLES, Archive, documents, role_documents

@@ -15,6 +15,7 @@ from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.mirror.address import OPENTOFU_HOST, is_platform
 from pyplay.content.mirror.provider_source import no_platform_error
 from pyplay.content.mirror.signing import check_signature
+from pyplay.content.network.cli_config import cli_config_paths, read_cli_config
 from pyplay.content.network.urls import checked_url, display_url, resolve_link
 from pyplay.content.versions import is_version
 from pyplay.source.shapes import is_list, is_map
@@ -214,3 +215,18 @@ def _text(table: Mapping[Any, Any], key: str) -> str:
 
 def _registry_error(document_url: str, problem: str) -> ContentError:
     return ContentError.of("bad-registry", f"{display_url(document_url)} {problem}", help=_HELP)
+
+
+def read_services(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return the configured registry URLs by host name. They are used instead of service discovery.
+
+    They come from the `host` blocks of the CLI configuration of Terraform or OpenTofu. Raises ContentError.
+    """
+    services: dict[str, str] = {}
+    for block in (block for path in cli_config_paths(environ) for block in read_cli_config(path).blocks):
+        block_services: Any = block.values.get("services") if block.type == "host" and len(block.labels) == 1 else None
+        url: Any = block_services.get(_SERVICE) if is_map(block_services) else None
+        if isinstance(url, str) and url:
+            normalized = checked_url(url, https_only=True)
+            services[block.labels[0].lower()] = normalized if normalized.endswith("/") else normalized + "/"
+    return services

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.blocking import require_thread
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.integers import MAX_INT_BITS
+from pyplay.templating.result_size import MAX_INT_BITS
 
 if TYPE_CHECKING:
     from collections.abc import Collection

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.templating.file_variables import file_variables
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, text, warn_unknown
-from pyplay.templating.template_source import decode_template
+from pyplay.templating.text_files import decode_template
 
 if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall

@@ -1,6 +1,7 @@
 """Tests of a value's tags: whether it is trusted, has an origin, or is vaulted.
 
-They are named as in ansible-core's private collection `ansible._protomatter`, and are meant for debugging playbooks.
+`tagged` and `tagged_with` are named as in ansible-core's private collection `ansible._protomatter`, and are meant for
+debugging playbooks.
 """
 
 from __future__ import annotations
@@ -9,10 +10,11 @@ from typing import Any
 
 from jinja2 import Undefined
 
+from pyplay.source import inputs
 from pyplay.source.text import SourceList, SourceMap, Trusted
-from pyplay.source.vault import Secret, VaultText
+from pyplay.source.vault import HEADER, Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import raise_undefined
+from pyplay.templating.filters.plain import raise_undefined, short_repr
 from pyplay.templating.marks import lazy
 from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
@@ -42,3 +44,20 @@ def tagged_with(value: Any, name: str) -> bool:
 def tagged(value: Any) -> bool:
     """Whether a value has any tag."""
     return any(tagged_with(value, name) for name in KINDS)
+
+
+@lazy
+def vault_encrypted(value: Any) -> bool:
+    """Whether a value is encrypted (`!vault`) in the file that it comes from."""
+    if isinstance(value, Undefined):
+        raise_undefined(value)
+    return isinstance(value, (VaultText, Undecryptable, DecryptedText)) or (isinstance(value, Secret) and value.literal)
+
+
+def vaulted_file(value: Any) -> bool:
+    """Whether a file of the controller is encrypted as a whole."""
+    try:
+        with inputs.open_bytes(str(value)) as stream:
+            return stream.read(len(HEADER)) == HEADER.encode()
+    except OSError as error:
+        raise FilterError(f"cannot read {short_repr(value)}: {(error.strerror or '').lower()}") from error

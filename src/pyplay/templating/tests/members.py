@@ -1,4 +1,4 @@
-"""Tests on lists, sets and numbers: subset, contains, all, any, nan."""
+"""Tests on lists, sets, numbers and truth: subset, contains, all, any, nan, truthy."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterable
 from typing import Any
 
+from pyplay.source.booleans import read_boolean
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import as_list, freeze, type_name
 
@@ -53,3 +54,17 @@ def _items(value: Any) -> Iterable[Any]:
 def is_nan(value: Any) -> bool:
     """Whether a value is NaN (not a number)."""
     return isinstance(value, float) and math.isnan(value)
+
+
+def truthy(value: Any, convert_bool: Any = False) -> bool:  # noqa: FBT002
+    """Whether a value is true: not empty and not zero.
+
+    If `convert_bool` is true, words such as no and off are false.
+    """
+    word_value = read_boolean(value) if convert_bool and isinstance(value, str) else None
+    return bool(value) if word_value is None else word_value
+
+
+def falsy(value: Any, convert_bool: Any = False) -> bool:  # noqa: FBT002
+    """Whether a value is false: empty or zero. If `convert_bool` is true, words such as no and off are false, too."""
+    return not truthy(value, convert_bool)
