@@ -217,7 +217,7 @@ PLACES = [
     Place(".gitignore beside a new ledger", OURS, "ledger/store/sqlite.py", create_a_ledger),
     Place("a workspace, by ledger push", NAMED, "ledger/store/dump.py", "test_push_takes_only_a_whole_and_current_pull"),
     Place("downloads, clones and unpacked archives", SCRATCH,
-          "content/context.py content/galaxy.py content/metadata.py content/network/download.py content/repository.py "
+          "content/context.py content/server.py content/metadata.py content/network/download.py content/repository.py "
           "content/signatures.py content/unpack.py content/mirror/build.py content/mirror/content_source.py content/mirror/network.py "
           "content/mirror/registry.py content/mirror/signing.py content/mirror/zips.py"),
     Place("the copies of files that a cluster's worker keeps", SCRATCH,

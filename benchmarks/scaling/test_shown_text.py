@@ -26,7 +26,7 @@ from pyplay.report.result_text import result_text
 from pyplay.report.shown import escape_for_file, printable
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
-from pyplay.variables.facts import may_be_injected
+from pyplay.variables.magic import may_be_injected
 from pyplay.variables.store import strip_fact_prefixes
 
 if TYPE_CHECKING:

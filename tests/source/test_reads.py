@@ -23,8 +23,7 @@ from pyplay.source.reads import SetBy, check_user_written, is_data, who_may_set
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.tasks.hosts.connection_options import _PARAMIKO_OVERRIDES  # pyright: ignore[reportPrivateUsage]
 from pyplay.tasks.hosts.option_sources import CONNECTION_VARIABLES
-from pyplay.variables.facts import may_be_injected
-from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
+from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC, may_be_injected
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

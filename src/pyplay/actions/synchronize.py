@@ -20,8 +20,7 @@ from pyplay.actions.normal import module_name
 from pyplay.actions.options import boolean, text
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.connection.login.names import check_login
-from pyplay.diagnostics.cluster import not_on_cluster
-from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.errors import PlaybookError, not_on_cluster
 from pyplay.shipping.result import CallResult
 from pyplay.shipping.search import builtin_directory
 from pyplay.source import inputs

@@ -11,8 +11,7 @@ from pyplay.actions.files import Content, read_bytes, search, with_mode
 from pyplay.actions.options import Options, boolean, text
 from pyplay.source.decoding import BOM
 from pyplay.templating.file_variables import RUN_DATE, file_variables
-from pyplay.templating.template_source import decode_template
-from pyplay.templating.text_files import HEADER
+from pyplay.templating.text_files import HEADER, decode_template
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall

@@ -24,7 +24,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
 from pyplay.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError, find_causing_unknown, unknown_in
-from pyplay.variables.facts import may_be_injected
+from pyplay.variables.magic import may_be_injected
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Document
-from pyplay.source.timed_names import timed_name
+from pyplay.source.state import timed_name
 from pyplay.source.user import who_am_i
 
 if TYPE_CHECKING:

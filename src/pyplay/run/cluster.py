@@ -7,8 +7,7 @@ from contextlib import suppress
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.cluster import not_on_cluster
-from pyplay.diagnostics.errors import AuthorError, OptionsError
+from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.engine.render import Renderer
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of

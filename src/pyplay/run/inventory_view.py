@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.inventory.export import InventoryView
 from pyplay.inventory.patterns import names_within
 from pyplay.inventory.varfiles import VarsFiles
-from pyplay.variables.facts import may_be_injected
+from pyplay.variables.magic import may_be_injected
 from pyplay.variables.store import UNEXPECTED_PREFIX
 
 if TYPE_CHECKING:

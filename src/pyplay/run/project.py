@@ -27,7 +27,7 @@ from pyplay.source import inputs, limits
 from pyplay.source.booleans import read_boolean
 from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.source.prefixes import short_name
-from pyplay.source.timed_names import timed_name
+from pyplay.source.state import timed_name
 from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.secrets import SecretTexts
 
@@ -270,7 +270,7 @@ class Project:
 
     def cached_facts(self, host: str) -> Variables:
         """Return the facts of `host` that are in the fact cache, for inventory plugins."""
-        from pyplay.variables.facts import may_be_injected  # noqa: PLC0415  # listings have no facts
+        from pyplay.variables.magic import may_be_injected  # noqa: PLC0415  # listings have no facts
         from pyplay.variables.store import load_cached  # noqa: PLC0415
 
         facts = {} if self._fact_cache is None else load_cached(self._fact_cache, host)

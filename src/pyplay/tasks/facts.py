@@ -13,7 +13,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.source.combining import add_vars
 from pyplay.tasks.projections import TASK, projections
 from pyplay.templating.scope import MISSING
-from pyplay.variables.facts import may_be_injected
+from pyplay.variables.magic import may_be_injected
 from pyplay.variables.scope import VariableScope
 from pyplay.variables.store import UNEXPECTED_PREFIX, new_layer, strip_fact_prefixes
 

@@ -15,8 +15,7 @@ from pyplay.contract import outcome
 from pyplay.contract.executor import Notice, WorkerLost
 from pyplay.contract.messages import TaskResult
 from pyplay.contract.values import author_failure
-from pyplay.diagnostics.cluster import not_on_cluster
-from pyplay.diagnostics.errors import AuthorError, OptionsError
+from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.executor.cluster.calls import dumps
 from pyplay.executor.cluster.nodes import find_nodes

@@ -15,7 +15,7 @@ from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
 from pyplay.ledger.store.sql import Ledger
-from pyplay.source.timed_names import timed_name
+from pyplay.source.state import timed_name
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Any, Self, cast
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.templating.context import NameView, ScopeContext, VarsView
-from pyplay.templating.defined import defined_members
 from pyplay.templating.lazy import RAW_MAP, LazyMap
 from pyplay.templating.scope import MISSING
+from pyplay.templating.values import defined_members
 from pyplay.variables.magic import FALLBACKS
 
 if TYPE_CHECKING:

@@ -16,8 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_homes import install_hint
 from pyplay.content.plugin_refusals import diagnose_unsupported
-from pyplay.diagnostics.cluster import not_on_cluster
-from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
+from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, not_on_cluster
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.process import PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError

@@ -13,8 +13,7 @@ from pyplay.connection.kinds import BECOME_METHODS, KINDS, LOCAL_KINDS, SSH_KIND
 from pyplay.connection.login.config import SshConfigError, SshConfigs
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import plan_login
-from pyplay.diagnostics.cluster import not_on_cluster
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.errors import AuthorError, not_on_cluster
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.executor.cluster.zones import (
     DEFAULT_ZONE,
