@@ -12,17 +12,20 @@ from pyplay.content.choice import select_content
 from pyplay.content.collections import CollectionSelector
 from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.install import Installer
-from pyplay.content.lock import LockEntry, write_lock
+from pyplay.content.lock import INSTALLED, LockEntry, write_lock
 from pyplay.content.mirror.build import ProviderBuild
 from pyplay.content.mirror.layout import MirrorLayout
 from pyplay.content.mirror.provider_lock import ProviderLock
 from pyplay.content.names import ContentKind, Requirement
+from pyplay.content.network.watcher import DownloadReporter
+from pyplay.content.outdated import Update, UpdateFinder, provider_updates
+from pyplay.content.requirement_sets import RequirementSet
 from pyplay.content.signatures import verify_signatures
 from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.content.environment import InstallEnvironment
     from pyplay.content.mirror.content import ContentMirror
@@ -116,6 +119,20 @@ class Operations:
             scratches = dict.fromkeys(ContentKind, Path(scratch))
             entries = select_content(context, wanted.content, wanted.lock.content, scratches).entries
         self.print_line(wanted.written_line if write_lock(path, [*entries, *providers]) else f"{path} is up to date")
+
+    def updates(self, sets: Sequence[RequirementSet], path: str | None) -> Iterator[Update | None]:
+        """Yield what the sources have for the entries in the locks of `sets`, or else for those installed in `path`."""
+        environment = self.environment
+        for wanted in sets:
+            finder = UpdateFinder(
+                replace(self.context(wanted), options=self.options), wanted.content, wanted.lock.content
+            )
+            yield from map(finder.find, wanted.lock.content.values())
+            yield from provider_updates(wanted.providers, wanted.lock.providers, environment.provider_source)
+        if not sets:
+            items = (*installed.collections(environment.collections(path)), *installed.roles(environment.roles(path)))
+            entries = (LockEntry(item.kind, item.name, item.version, INSTALLED, ()) for item in items if item.version)
+            yield from map(UpdateFinder(self.context(), (), {}).find, entries)
 
     def compare_with_origin(self, requirement: Requirement, path: str | None) -> list[str]:
         """Return how an installed collection differs from its own checksums, or else from the copy on its server."""

@@ -1,14 +1,18 @@
-"""Render the document from `document.py` as Graphviz DOT, as Mermaid, or as the text of an audit.
+"""Render the document from `document.py` as Graphviz DOT or SVG, as Mermaid, or as the text of an audit.
 
 Arrows point to the task that runs later.
 """
 
 from __future__ import annotations
 
+import json
 import re
+import shutil
+import subprocess
 import textwrap
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.errors import OptionsError
 from pyplay.graph.model import NodeKind, Reason
 
 if TYPE_CHECKING:
@@ -113,3 +117,25 @@ def _dot_string(text: str) -> str:
 
 def _mermaid_text(text: str) -> str:
     return '"' + re.sub(r'["#%&<>`|\\]', lambda match: f"#{ord(match[0])};", text).replace("\n", "<br>") + '"'
+
+
+def format_document(document: JsonObject, form: str) -> str:
+    """Return `document` as `json`, `audit`, `mermaid`, `dot` or `svg`. Raises OptionsError."""
+    if form == "json":
+        return json.dumps(document, indent=2) + "\n"
+    lines = {"audit": audit_lines, "mermaid": mermaid_lines}.get(form, dot_lines)
+    text = "".join(f"{line}\n" for line in lines(document))
+    return _render_svg(text) if form == "svg" else text
+
+
+def _render_svg(dot: str) -> str:
+    """Convert `dot` source to SVG with Graphviz. Raises OptionsError."""
+    program = shutil.which("dot")
+    if program is None:
+        hint = "install the graphviz package, or use --format mermaid"
+        raise OptionsError.of("no-graphviz", "--format svg needs the program 'dot'", help=hint)
+    completed = subprocess.run([program, "-Tsvg"], input=dot, capture_output=True, encoding="utf-8", check=False)
+    if completed.returncode:
+        hint = "use --format dot to see its input"
+        raise OptionsError.of("no-graphviz", f"dot failed: {completed.stderr.strip()}", help=hint)
+    return completed.stdout

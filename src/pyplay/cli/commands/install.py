@@ -6,7 +6,7 @@ import json
 import sys
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -21,19 +21,15 @@ from pyplay.cli.tools.install_options import (
     read_sets,
 )
 from pyplay.content import installed
-from pyplay.content.context import FetchContext, InstallOptions
-from pyplay.content.lock import INSTALLED, LockEntry
+from pyplay.content.context import InstallOptions
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import ContentKind
 from pyplay.content.network.watcher import DownloadReporter
-from pyplay.content.outdated import Update, UpdateFinder, provider_updates
+from pyplay.content.operations import Operations
 from pyplay.content.ownership import check_removable
 from pyplay.content.pack import pack_collection
 from pyplay.content.requirement_sets import RequirementSet
 from pyplay.content.requirements import parse_collection, parse_role, validate_requirement
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 DEFAULT_SUBCOMMAND = "add"
 _ROLE = o.option("--role", is_flag=True, help="Treat the names as roles.")
@@ -98,7 +94,10 @@ def outdated(**flags: Any) -> int:
     """List what has a newer version: of the lock with -r, otherwise of what is installed. Changes nothing."""
     if flags["requirements"] and flags["path"]:
         raise click.UsageError("-r checks the lock, not a directory: leave out -p")
-    updates = [update for update in _updates(flags) if update and not update.is_current]
+    environment, options = current_environment(), InstallOptions(pre=flags["pre"])
+    operations = Operations(environment, options, flags["server"], print_error, lambda: DownloadReporter(print_error))
+    sets = read_sets({**flags, "locked": bool(flags["requirements"])})
+    updates = [update for update in operations.updates(sets, flags["path"]) if update and not update.is_current]
     if flags["as_json"]:
         click.echo(json.dumps([asdict(update) for update in updates]))
     for update in () if flags["as_json"] else updates:
@@ -111,25 +110,6 @@ def outdated(**flags: Any) -> int:
     if not updates and not flags["as_json"]:
         print_line("everything is up to date")
     return int(any(update.failed for update in updates))
-
-
-def _updates(flags: Mapping[str, Any]) -> Iterator[Update | None]:
-    environment = current_environment()
-
-    def finder(wanted: RequirementSet) -> UpdateFinder:
-        sources = environment.sources(flags["server"], offline=False, print_line=print_error)
-        options, project = InstallOptions(pre=flags["pre"]), wanted.path.parent if wanted.path else None
-        context = FetchContext(sources, environment.web(), options, DownloadReporter(print_error), project)
-        return UpdateFinder(context, wanted.content, wanted.lock.content)
-
-    for wanted in read_sets({**flags, "locked": bool(flags["requirements"])}):
-        yield from map(finder(wanted).find, wanted.lock.content.values())
-        yield from provider_updates(wanted.providers, wanted.lock.providers, environment.provider_source)
-    if not flags["requirements"]:
-        path = flags["path"]
-        items = (*installed.collections(environment.collections(path)), *installed.roles(environment.roles(path)))
-        entries = (LockEntry(item.kind, item.name, item.version, INSTALLED, ()) for item in items if item.version)
-        yield from map(finder(RequirementSet(())).find, entries)
 
 
 @command.command("list")

@@ -6,9 +6,6 @@ Every output format is rendered from that document.
 
 from __future__ import annotations
 
-import json
-import shutil
-import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -16,7 +13,7 @@ from pyplay.cli import options as o
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.graph.document import document_of
-from pyplay.graph.formats import audit_lines, dot_lines, mermaid_lines
+from pyplay.graph.formats import format_document
 from pyplay.planning.render.pictures import pictures
 from pyplay.report.shown import printable
 from pyplay.run.dependencies import analyses_of
@@ -28,7 +25,6 @@ if TYPE_CHECKING:
     from pyplay.planning.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.source.shapes import JsonObject
 
 _OPTIONS_FIXED_BY_PLAN = (
     "inventory",
@@ -80,26 +76,5 @@ def _print_graphs(project: Project, console: Console, params: Mapping[str, Any],
             str(Path.cwd()),
             reduced=not params["all_edges"],
         )
-        console.output.out(_format_document(document, params["format"] or ("audit" if audits else "dot")))
+        console.output.out(format_document(document, params["format"] or ("audit" if audits else "dot")))
     return 2 if any(picture.findings for picture in graphs) else 0
-
-
-def _format_document(document: JsonObject, form: str) -> str:
-    if form == "json":
-        return json.dumps(document, indent=2) + "\n"
-    lines = {"audit": audit_lines, "mermaid": mermaid_lines}.get(form, dot_lines)
-    text = "".join(f"{line}\n" for line in lines(document))
-    return _render_svg(text) if form == "svg" else text
-
-
-def _render_svg(dot: str) -> str:
-    """Convert `dot` source to SVG with Graphviz. Raises OptionsError."""
-    program = shutil.which("dot")
-    if program is None:
-        hint = "install the graphviz package, or use --format mermaid"
-        raise OptionsError.of("no-graphviz", "--format svg needs the program 'dot'", help=hint)
-    completed = subprocess.run([program, "-Tsvg"], input=dot, capture_output=True, encoding="utf-8", check=False)
-    if completed.returncode:
-        hint = "use --format dot to see its input"
-        raise OptionsError.of("no-graphviz", f"dot failed: {completed.stderr.strip()}", help=hint)
-    return completed.stdout
