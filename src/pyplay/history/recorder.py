@@ -15,6 +15,7 @@ from pyplay.report.lines import item_label
 from pyplay.report.places import line_of
 from pyplay.report.shown import clean, one_line, printable
 from pyplay.startup.dataclass import dataclass
+from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -238,15 +239,12 @@ class HistoryRecorder(Reporter):
 class _StartedRun:
     def __init__(self, head: RunHead, journal: JournalFile) -> None:
         self.head, self.journal = head, journal
-        self._outputs: Outputs | None = None
 
-    @property
+    @cached_property
     def outputs(self) -> Outputs:
-        if self._outputs is None:
-            from pyplay.history.outputs import Outputs  # noqa: PLC0415  # most runs have no failure and no diff
+        from pyplay.history.outputs import Outputs  # noqa: PLC0415  # most runs have no failure and no diff
 
-            self._outputs = Outputs(self.head.id)
-        return self._outputs
+        return Outputs(self.head.id)
 
 
 def _status(result: TaskResult) -> str:

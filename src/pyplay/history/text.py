@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from pyplay.history.database import COUNTS
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -23,7 +24,6 @@ _COLOURS = {
     "ignored": "warn",
     "rescued": "warn",
 }
-_NAMED_HOSTS = 6
 _RECAP_HOSTS = 30
 
 
@@ -177,8 +177,7 @@ def _table(rows: Sequence[Sequence[str]]) -> Iterator[str]:
 
 
 def _hosts(hosts: Sequence[str]) -> str:
-    names = sorted(set(hosts))
-    return ", ".join(names[:_NAMED_HOSTS]) + (f" and {len(names) - _NAMED_HOSTS} more" if names[_NAMED_HOSTS:] else "")
+    return join_names(sorted(set(hosts)))
 
 
 def _painted(status: str, paint: Paint) -> str:

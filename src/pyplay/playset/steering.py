@@ -16,7 +16,8 @@ from pyplay.playset.project import Project, check_names
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import desire
 from pyplay.playset.sync.syncer import Syncer
-from pyplay.playset.text import Line, difference_line, join_names
+from pyplay.playset.text import Line, difference_line
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,6 +10,7 @@ from pyplay.planning.render.plan_text import pluralize
 from pyplay.playset.compare import Action
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN
 from pyplay.playset.sync.events import Event, timestamp
+from pyplay.report.shown import join_names
 
 Document = Mapping[str, Any]
 
@@ -41,11 +42,6 @@ class Line(NamedTuple):
 
 def _line(text: str, state: str) -> Line:
     return Line(text.rstrip(), _COLOURS.get(state.lower(), ""))
-
-
-def join_names(names: Sequence[str], limit: int = 6) -> str:
-    """Return the first `limit` names, and how many more there are."""
-    return ", ".join(names[:limit]) + (f" and {len(names) - limit} more" if len(names) > limit else "")
 
 
 def event_line(event: Event) -> Line:

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from pyplay.source.shapes import Result, ResultView
 
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
@@ -116,3 +118,8 @@ def _escape(code: int) -> str:
     if 0xDC80 <= code <= 0xDCFF:
         return f"\\x{code - 0xDC00:02x}"
     return f"\\x{code:02x}" if code < 0x7F else f"\\u{code:04x}" if code <= 0xFFFF else f"\\U{code:08x}"
+
+
+def join_names(names: Sequence[str], limit: int = 6) -> str:
+    """Return the first `limit` names, and how many more there are."""
+    return ", ".join(names[:limit]) + (f" and {len(names) - limit} more" if len(names) > limit else "")

@@ -12,6 +12,7 @@ from pyplay.diagnostics.model import Diagnostic
 from pyplay.engine.render import Renderer
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
 from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.report.shown import join_names
 from pyplay.run.variables import LazyVariables
 
 if TYPE_CHECKING:
@@ -99,8 +100,7 @@ class _Zones:
             if zone is not None and zone not in served:
                 stranded[zone].append(host)
         for zone, hosts in stranded.items():
-            more = len(hosts) - _MAX_NAMED_HOSTS
-            names = ", ".join(hosts[:_MAX_NAMED_HOSTS]) + (f" and {more} more" if more > 0 else "")
+            names = join_names(hosts, _MAX_NAMED_HOSTS)
             hint = f"start a worker with --queues {zone}, or set {ZONE} to one of: {', '.join(sorted(served))}"
             yield Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint)
 

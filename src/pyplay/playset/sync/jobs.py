@@ -21,7 +21,7 @@ from pyplay.playset.sync.claims import SHARED, Reservations
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
 from pyplay.playset.sync.handover import Departures, hand_over, left_behind
 from pyplay.playset.sync.outcomes import drift_outcome, orphans_of
-from pyplay.playset.text import join_names
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence

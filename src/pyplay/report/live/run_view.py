@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.contract.events import Reporter
 from pyplay.report.live.rows import Row, format_duration, format_transfer
+from pyplay.report.shown import join_names
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -196,9 +197,7 @@ class RunView(Reporter):
         return [*rows, Row(f"  and {more} more", style="dim")] if rows and more else rows
 
     def _pending_hosts(self) -> str:
-        hosts = list(self._jobs)
-        more = f" and {len(hosts) - _MAX_NAMED_HOSTS} more" if len(hosts) > _MAX_NAMED_HOSTS else ""
-        return self._mask(f"waiting for {', '.join(hosts[:_MAX_NAMED_HOSTS])}{more}") if hosts else ""
+        return self._mask(f"waiting for {join_names(list(self._jobs), _MAX_NAMED_HOSTS)}") if self._jobs else ""
 
     def _job(self, host: str, task_id: int) -> _Job | None:
         job = self._jobs.get(host)

@@ -19,7 +19,7 @@ from pyplay.report.output import format_banner
 from pyplay.report.places import line_of
 from pyplay.report.recap import fitted_recap_lines
 from pyplay.report.reporters.text import TextReporter
-from pyplay.report.shown import one_line
+from pyplay.report.shown import join_names, one_line
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -202,9 +202,7 @@ def likeness_text(first: str, folded: Mapping[str, bool]) -> str:
 def host_list(hosts: Collection[str], verbosity: int) -> str:
     """Return the names of `hosts`. Without `verbosity`, a long list is cut short."""
     names = sorted(hosts)
-    if len(names) <= MAX_NAMED_HOSTS or verbosity:
-        return ", ".join(names)
-    return f"{', '.join(names[: MAX_NAMED_HOSTS - 1])} and {len(names) - MAX_NAMED_HOSTS + 1} more"
+    return join_names(names, len(names) if len(names) <= MAX_NAMED_HOSTS or verbosity else MAX_NAMED_HOSTS - 1)
 
 
 def _totals(event: RunEnd, seconds: float) -> str:
