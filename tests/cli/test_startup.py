@@ -48,6 +48,7 @@ def test_a_debug_playbook_loads_no_ssh_and_no_live_output(tmp_path: Path, invent
     path.write_text(PLAYBOOK)
     names = imported("-i", inventory, str(path))
     assert not packages(names) & {"asyncssh", "cryptography", "rich", "matplotlib"}
+    assert "pyplay.report.live.screen" not in names
 
 
 @pytest.mark.parametrize("option", ["--version", "--help"])

@@ -318,11 +318,13 @@ class Console:
     @cached_property
     def terminal(self) -> Terminal:
         """The terminal for prompts, which removes the live view before it asks."""
-        from pyplay.contract.terminal import ControllerTerminal  # noqa: PLC0415
-        from pyplay.report.live.screen import QuietTerminal  # noqa: PLC0415  # listings ask nothing
+        from pyplay.contract.terminal import ControllerTerminal  # noqa: PLC0415  # listings ask nothing
 
-        screen = self.screen
-        return ControllerTerminal(use_stderr=self.is_for_programs) if screen is None else QuietTerminal(screen)
+        if self.screen is None:
+            return ControllerTerminal(use_stderr=self.is_for_programs)
+        from pyplay.report.live.screen import QuietTerminal  # noqa: PLC0415  # only on a terminal
+
+        return QuietTerminal(self.screen)
 
     def remark(self, text: str) -> None:
         """Show a verbose message on standard error, since programs may read standard output."""
