@@ -14,7 +14,7 @@ from pyplay.engine.render import Renderer
 from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
 from pyplay.playbook.tags import matches
-from pyplay.playbook.walk import tasks_of
+from pyplay.playbook.walk import WithEndsOfRoles
 from pyplay.source.text import Trusted, may_be_evaluated
 
 if TYPE_CHECKING:
@@ -108,7 +108,7 @@ class Batch:
 
     def define(self, blocks: Iterable[Block], include: Task | None = None) -> None:
         """Send the definitions of the tasks in `blocks` to the workers. `include` is the task that loaded them."""
-        tasks = tasks_of(blocks)
+        tasks = [task for task, _ in WithEndsOfRoles().walk(blocks)]
         if include is not None:
             self._included_by.update((task.id, include) for task in tasks)
         if tasks:

@@ -36,6 +36,8 @@ _START = Position()
 class Visitor:
     """Walks through blocks. A subclass may leave tasks out, and lead the walk into the tasks that a task brings in."""
 
+    ends_of_roles = False  # whether to visit the tasks that `marks_end_of_role` recognizes
+
     def walk(self, items: Iterable[Task | Block], position: Position = _START) -> Iterator[tuple[Task, Position]]:
         """Yield each task with its position: of each block the tasks, then `rescue`, then `always`."""
         for item in items:
@@ -44,12 +46,18 @@ class Visitor:
                 if item.guarded:
                     yield from self.walk(item.rescue, position._replace(certain=False, cleanup=True))
                     yield from self.walk(item.always, position._replace(cleanup=True))
-            elif not marks_end_of_role(item):
+            elif self.ends_of_roles or not marks_end_of_role(item):
                 yield from self.visit(item, position)
 
     def visit(self, task: Task, position: Position) -> Iterable[tuple[Task, Position]]:
         """Return what the walk yields for `task`."""
         return ((task, position),)
+
+
+class WithEndsOfRoles(Visitor):
+    """Also visits the task that marks the end of a role. It is all that there is of a role without tasks."""
+
+    ends_of_roles = True
 
 
 walk = Visitor().walk
