@@ -18,7 +18,7 @@ from functools import partial
 
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Transaction
-from pyplay.ledger.store.connect import connect
+from pyplay.ledger.store.sql import connect
 from pyplay.source import user_key
 
 ROWS = 300

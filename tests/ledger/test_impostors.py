@@ -28,7 +28,7 @@ from pyplay.planning.model.steps import Call, Step
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
-from pyplay.planning.record.machine_identity import dialled, machine_identity_of
+from pyplay.planning.record.routes import dialled, machine_identity_of
 from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:

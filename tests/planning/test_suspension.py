@@ -15,7 +15,7 @@ from waiting import shell_wait, wait_until
 
 from pyplay.ledger import locks
 from pyplay.ledger.errors import LockedError
-from pyplay.ledger.store.connect import connect
+from pyplay.ledger.store.sql import connect
 
 
 def test_locks_are_retaken_after_a_suspension_unless_another_has_them(tmp_path: Any, monkeypatch: Any) -> None:

@@ -5,18 +5,21 @@ An *entry* describes one resource. It holds a *claim* for each task that manages
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, watched_groups
+from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, names_to_watch, watched_groups
 from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Collection, Iterable, Mapping
 
 _MAX_SECRET_NAMES = 300
+MANY_CLAIMS = 16
+"""An entry with more claims than this is worth an index."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -41,7 +44,7 @@ def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | Non
 def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int) -> LedgerEntry:
     """Return `entry` updated with `report`. The result equals `entry` if the report contains nothing new.
 
-    `order` becomes the `Claim.order` of a new claim. The claims of other tasks may be stand-ins (see `claim_index.py`).
+    `order` becomes the `Claim.order` of a new claim. The claims of other tasks may be stand-ins (see `ClaimIndex`).
     """
     resource = report.resource
     entry = entry or LedgerEntry(key=report.key, attributes=own_attributes(resource.before))
@@ -182,3 +185,50 @@ def _keep_protection(claim: Claim, old: Claim | None) -> Claim:
 def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
     """Return `entry` with only the claim from the same task, host and loop item as `claim`."""
     return replace(entry, claims=tuple(other for other in entry.claims if other.claimant == claim.claimant))
+
+
+class ClaimIndex:
+    """The `claims` of one entry, in order.
+
+    A loop that edits one file makes a claim per item. The index saves going through thousands of them for each report.
+    """
+
+    def __init__(self, claims: Iterable[Claim]) -> None:
+        self._claims: dict[object, Claim] = {}
+        self._watched, self._runs = Counter[str](), Counter[str]()
+        for number, claim in enumerate(claims):
+            # Claims that cannot be decrypted may look as if they had the same claimant.
+            self._claims[number if claim.claimant in self._claims else claim.claimant] = claim
+            self._count(claim, 1)
+
+    @property
+    def claims(self) -> tuple[Claim, ...]:
+        """All claims."""
+        return tuple(self._claims.values())
+
+    def condense(self, entry: LedgerEntry, claimant: tuple[str, ...] = ()) -> LedgerEntry:
+        """Return `entry` with only the claim of `claimant`, and stand-ins for all others.
+
+        The stand-ins say which attributes any claim watches, and whether all claims are from one run.
+        """
+        watched = tuple(name for name in names_to_watch(entry.attributes or {}) if self._watched[name])
+        run = next(iter(self._runs)) if len(self._runs) == 1 else ""
+        others = Claim(stack="", host="", address="", watched=watched, run=run)
+        own = self._claims.get(claimant)
+        return replace(entry, claims=(others, own or others))
+
+    def update(self, entry: LedgerEntry, claimant: tuple[str, ...]) -> None:
+        """Take over the claim of `claimant` from a condensed `entry`. If it has changed, it becomes the last."""
+        old, new = self._claims.get(claimant), next(claim for claim in entry.claims if claim.claimant == claimant)
+        if new is not old:
+            if old is not None:
+                self._count(self._claims.pop(claimant), -1)
+            self._claims[claimant] = new
+            self._count(new, 1)
+
+    def _count(self, claim: Claim, step: int) -> None:
+        for name in claim.watched:
+            self._watched[name] += step
+        self._runs[claim.run] += step
+        if not self._runs[claim.run]:
+            del self._runs[claim.run]

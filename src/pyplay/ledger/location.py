@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Protocol
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.projects import is_project_root, project_name, project_root
-from pyplay.ledger.store.connect import connect
+from pyplay.ledger.store.sql import connect
 from pyplay.source.ownership import other_owner
 from pyplay.source.paths import LEDGER_PATH, directories_with_ledger, exists
 from pyplay.source.user_key import Key, ensure_key

@@ -12,8 +12,15 @@ import time
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
-from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
+from pyplay.ledger.claims import (
+    MANY_CLAIMS,
+    ClaimIndex,
+    Report,
+    apply_report,
+    only_claimant,
+    own_attributes,
+    undo_data_without_drift,
+)
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.machines import admitted

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import click
+from click.core import ParameterSource
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.plan import PLANNING_OPTIONS, check_options
@@ -22,6 +23,7 @@ APPLY_OPTIONS = (
     o.option("--allow-newer", is_flag=True, help="Accept versions and commits that are newer than the planned ones."),
     *o.LIVE,
 )
+_OVERRIDABLE = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"})
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
@@ -32,8 +34,7 @@ def command(**params: Any) -> int:
 
     A saved plan is applied without asking, and accepts only apply, connection, password, forks and output options.
     """
-    from pyplay.cli.tools.plan_file_options import saved_plan_overrides  # noqa: PLC0415  # --help needs none of it
-    from pyplay.planning import flow  # noqa: PLC0415
+    from pyplay.planning import flow  # noqa: PLC0415  # --help needs none of it
     from pyplay.planning.file.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
@@ -42,5 +43,26 @@ def command(**params: Any) -> int:
         return flow.apply(flow.ApplyRequest(run=o.request(params), **choices), o.caller(params))
     if len(paths) > 1:
         raise OptionsError.of("plan-option", "a saved plan cannot be combined with other plans or playbooks")
-    overrides = saved_plan_overrides(click.get_current_context(), APPLY_OPTIONS)
+    overrides = _overrides(click.get_current_context())
     return flow.apply(flow.ApplyRequest(plan_file=paths[0], overrides=overrides, **choices), o.caller(params))
+
+
+def _overrides(context: click.Context) -> dict[str, Any]:
+    """Return the command line options that override those stored in a saved plan. Raises OptionsError.
+
+    They may change how hosts are reached and what is shown, but never what the saved plan does.
+    """
+    from pyplay.planning.file.overrides import PASSWORD_OPTIONS  # noqa: PLC0415  # --help needs none of it
+
+    own = click.command()(o.shared(APPLY_OPTIONS, o.CONNECTION)(lambda: None)).params
+    allowed = _OVERRIDABLE.union(*PASSWORD_OPTIONS) | {parameter.name for parameter in own}
+    options: dict[str, Any] = {}
+    for parameter in context.command.params:
+        name = parameter.name or ""
+        if isinstance(parameter, click.Option) and context.get_parameter_source(name) is ParameterSource.COMMANDLINE:
+            if name not in allowed:
+                flag = next(word for word in parameter.opts if word.startswith("--"))
+                message = f"{flag} cannot be used with a saved plan; pass it to `pyplay plan`"
+                raise OptionsError.of("plan-option", message)
+            options[name] = context.params[name]
+    return options

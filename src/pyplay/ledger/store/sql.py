@@ -10,13 +10,15 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.codec import RowCodec, dumps
-from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.model import WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
 from pyplay.ledger.receipts import recorded_calls, valid_receipts
+from pyplay.ledger.store.sqlite import Sqlite
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
+    from pyplay.ledger.key import LedgerKey
     from pyplay.ledger.model import Transaction
     from pyplay.ledger.store.database import Database
 
@@ -267,3 +269,22 @@ def _indexable(name: str) -> str:
     if len(name) <= _MAX_NAME_LENGTH and name.isprintable() and not name.startswith("#"):
         return name
     return "#" + hashlib.sha256(name.encode("utf-8", "surrogatepass")).hexdigest()
+
+
+def connect(location: str, workspace: str, key: LedgerKey) -> Ledger:
+    """Return a workspace (a namespace) of the ledger at `location`, which is a path or a PostgreSQL URL.
+
+    The database is not opened until it is first used.
+    """
+    scheme, is_url, _ = location.partition("://")
+    if not is_url:
+        return Ledger(Sqlite(location), workspace, RowCodec(key))
+    if scheme not in ("postgresql", "postgres"):
+        hint = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
+        raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=hint)
+    try:
+        from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an optional dependency
+    except ImportError as error:
+        hint = "add 'psycopg[binary]' to pyplay's environment, as with: pipx inject pyplay 'psycopg[binary]'"
+        raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error
+    return Ledger(Postgres(location), workspace, RowCodec(key))

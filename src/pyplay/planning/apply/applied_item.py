@@ -19,8 +19,8 @@ from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.planning.apply.deviations import difference_line
+from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
 from pyplay.planning.apply.rereads import ReadTrail, Reread, explanation, reread_of, source_of
-from pyplay.planning.model.losses import inventory_of, is_forced, may_write_anywhere
 from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.model.steps import Call, HostStatus, Step, Verdict

@@ -11,26 +11,35 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.contract.exit_codes import INTERRUPTED
+from pyplay.ledger.documents import RUN, update
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Transaction
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.apply.applier import Applier
+from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.with_ledger import record_apply
+from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan
 from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
-from pyplay.planning.remove.pruning import prune, restricting_option
-from pyplay.planning.remove.remover import Remover
+from pyplay.planning.remove.order import in_order
+from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
+from pyplay.planning.remove.remover import Remover, group_removals
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import pluralize
+from pyplay.playbook.addresses import stable_address
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.locks import Locks
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.apply.applied_item import ApplyOptions
+    from pyplay.planning.model.removals import Removal
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -93,8 +102,6 @@ def apply_plan(
             pending.end_includes(() if code else plan.hosts)
             pending.write(finished=() if code or restricting_option(project) else plan.hosts)
             if any(plan.replacements):
-                from pyplay.planning.apply.retiring import retire  # noqa: PLC0415  # few plans replace resources
-
                 code = retire(
                     Remover(project, console, recording.ledger), applier, recording.stack, recording.run, code=code
                 )
@@ -131,4 +138,74 @@ def _format_task_names(tasks: Sequence[str]) -> str:
     names = list(dict.fromkeys(tasks))
     return ", ".join(names[:_MAX_NAMED_TASKS]) + (
         f" and {pluralize(len(names) - _MAX_NAMED_TASKS, 'more task')}" if names[_MAX_NAMED_TASKS:] else ""
+    )
+
+
+def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
+    """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
+
+    `run` is the apply's name in the ledger, and `code` is the exit code of its tasks. If any task failed on a host,
+    that host keeps its old resources. This holds even if the failure was rescued, because the rescue may have switched
+    back to the old resources.
+    """
+    replacing = applier.replacing or ReplacementProgress()
+    _taint_missed(remover.ledger, applier.plan, replacing)
+    due_removals: list[Removal] = []
+    kept_hosts: set[str] = set()
+    for host, _, replacement in applier.plan.replacements:
+        if replacement.removals and not replacement.removes_first:
+            if applier.keeps_old_resources(host, code):
+                kept_hosts.add(host)
+            else:
+                due_removals += replacement.removals
+    if kept_hosts:
+        remover.print_line(
+            f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
+        )
+    if any(replacement.removes_first for replacement in replacing.started.values()) or any(
+        removal.changes for removal in due_removals
+    ):
+        update(remover.ledger, partial(_mark_irreversible, remover.ledger, run))
+    if not due_removals:
+        return code
+    ordered = [
+        removal
+        for group in group_removals(due_removals, lambda removal: removal.key.scope).values()
+        for removal in in_order(group)
+    ]
+    code, counts = remover.carry_out(list(recheck_orphans(remover, ordered, run)), stack, "prune")
+    remover.print_line(f"Old resources: {counts}.")
+    return code
+
+
+def _mark_irreversible(ledger: Ledger, run: str) -> Transaction:
+    """Return the ledger write that marks `run` as impossible to undo.
+
+    `undo` would remove the new resources, but could not bring back the old ones that they replaced.
+    """
+    document = ledger.document(RUN, run)
+    return Transaction(put=[replace(document, body={**document.body, "replaced": True})])
+
+
+def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
+    """Mark resources as *tainted* if they were due for replacement, but their host stopped before reaching the task.
+
+    Their `replace_triggered_by` trigger has fired and will not fire again. The next apply replaces a tainted resource
+    even without a trigger.
+    """
+    missed = {
+        key_of(host, step, resource)
+        for host, step, replacement in plan.replacements
+        if (host, stable_address(step.address), step.item) not in replacing.started
+        and replacing.history.has_fired(host, replacement.watches)
+        for resource in step.managed
+        if resource.id in replacement.resources
+    }
+    for scope in {key.scope for key in missed}:
+        update(ledger, partial(_taint_batch, ledger, scope, missed))
+
+
+def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
+    return Transaction(
+        put=[replace(entry, tainted=True) for key, entry in ledger.entries(scope).items() if key in keys]
     )

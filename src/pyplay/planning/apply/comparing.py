@@ -18,8 +18,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.apply.observations import Observation, observations_of
-from pyplay.planning.model.losses import inventory_of
+from pyplay.planning.apply.observations import Observation, inventory_of, observations_of
 from pyplay.planning.record.direct_mode import DirectAccess
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.protocol import observing_call

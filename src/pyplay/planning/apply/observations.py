@@ -9,9 +9,10 @@ import glob
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.resources.model import FILE_CONTENT, Change
-from pyplay.planning.model.losses import added_lines, is_forced
 from pyplay.planning.model.steps import Verdict
-from pyplay.planning.render.contradictions import state_differences
+from pyplay.planning.render.contradictions import added_lines, state_differences
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -69,3 +70,27 @@ def _is_comparable(step: Step, resource: Resource) -> bool:
     if resource.change is Change.READ:
         return (resource.before or {}).keys() == {_EXISTS} and glob.escape(resource.id.identity) == resource.id.identity
     return not is_forced(step, resource)
+
+
+def is_forced(step: Step, resource: Resource) -> bool:
+    """Whether the task removes the path `resource` whatever it holds by then."""
+    return resource.id.kind == "path" and resource.after is None and bool(step.lifecycle.get(FORCE_DESTROY))
+
+
+def inventory_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | None:
+    """Return what the directory `resource` held when the plan was made, or None unless the plan removes its tree.
+
+    If the plan has no inventory, whatever is newer than the time `planned_at` counts as added.
+    """
+    if not resource.removes_tree:
+        return None
+    return resource.contents or ({"since": planned_at} if f"{resource.id.identity}/" in resource.writes else None)
+
+
+def may_write_anywhere(step: Step) -> bool:
+    """Whether `step` may write to files that the plan does not list, as a command or a stopping service does."""
+    return (
+        step.verdict in (Verdict.ACTION, Verdict.UNDECIDED)
+        or traits_of(step.action).text == "command"
+        or any(resource.changes and resource.id.kind not in ("path", "part") for resource in step.resources)
+    )

@@ -26,7 +26,6 @@ from pyplay.ledger.model import ON_DESTROY, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
-from pyplay.planning.lifecycle.on_destroy import render_destroy_actions
 from pyplay.planning.model.replacements import CREATE_FIRST
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import steps_of
@@ -162,7 +161,7 @@ class ItemRules:
             overlay={**self._item.overlay(), **self_vars},
         )
         with suppress(UnknownUseError):  # a plan renders the actions only to find errors in them
-            if actions := await render_destroy_actions(self._item.context, request):
+            if actions := await triggers.render_destroy_actions(self._item.context, request):
                 self._recorder.rules[ON_DESTROY] = actions
 
     async def _check(self, kind: str, variables: Variables) -> None:

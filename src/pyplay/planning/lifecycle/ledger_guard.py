@@ -13,7 +13,7 @@ from pyplay.actions.base import ActionRefused
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
 from pyplay.ledger.model import CONTROLLER
-from pyplay.ledger.store.connect import connect
+from pyplay.ledger.store.sql import connect
 from pyplay.planning.record.protecting import check_unprotected
 from pyplay.planning.record.protection import RULE, Protections
 from pyplay.source import inputs

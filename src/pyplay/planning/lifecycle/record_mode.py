@@ -15,8 +15,8 @@ from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy, may_manage
-from pyplay.planning.record.machine_identity import machine_identity_of
 from pyplay.planning.record.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, SURVEYS, take_marks
+from pyplay.planning.record.routes import machine_identity_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules

@@ -7,14 +7,19 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.conditions import any_of
 from pyplay.planning.record.protecting import check_unprotected
-from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger
+from pyplay.planning.record.routes import dialled, route_of
+from pyplay.planning.record.secrecy import holds_secret
+from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable
 from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.arguments import render_arguments
+from pyplay.tasks.keywords import delegate_of, environment_of, first_false, flag, timeout_of
 from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 
 if TYPE_CHECKING:
@@ -25,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.recording import ItemRecorder
     from pyplay.playbook.model import Play, Task
-    from pyplay.source.shapes import Result, Variables
+    from pyplay.source.shapes import Variables
     from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
     from pyplay.tasks.task_run import RunnableTask
     from pyplay.templating.templar import Templar
@@ -102,3 +107,49 @@ class _WithVariables:
 
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:
         return self.base.templar(host, play, task).with_vars(self.extra)
+
+
+async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -> dict[str, list[dict[str, Any]]]:
+    """Return the actions to run `before` and `after` the task's resource is removed. Raises AuthorError.
+
+    By then, the task and its variables may be gone from the playbook. The actions are therefore rendered now, and the
+    ledger stores them for `DirectAccess.act`.
+    """
+    actions: dict[str, list[dict[str, Any]]] = {}
+    for moment in ("before", "after"):
+        for trigger in request.task.lifecycle.action_trigger:
+            if fires(request.templar, trigger, {f"{moment}_destroy": True}) is False:
+                continue
+            goes_on = on_failure(request.templar, trigger) == "continue"
+            for task in trigger.actions:
+                check_recordable(task)
+                templar = context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
+                if await context.evaluator.run(first_false, templar, (*trigger.condition, *task.when), "when") is None:
+                    is_local = (await context.remote(request).route())[0].kind == "local"
+                    own_request = replace(request, task=task, templar=templar)
+                    action = await _render_action(context, own_request, is_local=is_local)
+                    actions.setdefault(moment, []).append({**action, "goes_on": goes_on or action["goes_on"]})
+    return actions
+
+
+async def _render_action(context: TaskContext, request: RemoteRequest, *, is_local: bool) -> dict[str, Any]:
+    """Render the action of `request`. `is_local` says whether the resource is on the controller."""
+    task, templar, evaluate = request.task, request.templar, context.evaluator.run
+    target = await evaluate(delegate_of, templar, task) or request.owner
+    connection, become = await context.remote(replace(request, target=target)).route()
+    # Without a delegate, the action runs on the machine that has the resource.
+    is_beside_resource = target == request.target and (connection.kind == "local" or not is_local)
+    action = {
+        "name": task.label,
+        "module": task.resolved_action,
+        "args": await evaluate(render_arguments, task, templar, context.names),
+        "environment": await evaluate(environment_of, templar, task),
+        "timeout": None if task.timeout is None else await evaluate(timeout_of, templar, task),
+        "delegate": None if is_beside_resource else target,
+        "route": route_of(task, connection, become, context.variables.templar(target, request.play, task).scope),
+        "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
+    }
+    if not is_beside_resource:
+        action["dialled"] = dialled(connection)
+    secret = holds_secret(to_stored(action), templar.environment.secrets)
+    return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

@@ -14,7 +14,7 @@ from collections import defaultdict
 from operator import attrgetter
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
+from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.drift import cause_of, is_put_back
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.model import Change

@@ -34,10 +34,15 @@ from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.current_values import CURRENT_RESULT_KEY, SKIPPED_COMMAND, CurrentValues
 from pyplay.planning.predict.effects import Effects
-from pyplay.planning.predict.facts import altered_facts, fact_names_in, predicted_facts
 from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.planned_conditions import PlannedConditions
-from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, ResultShape
+from pyplay.planning.predict.predicted_results import (
+    PREDICTED_RESULT_KEY,
+    ResultShape,
+    altered_facts,
+    fact_names_in,
+    predicted_facts,
+)
 from pyplay.planning.predict.probed_item import is_reading_command
 from pyplay.planning.predict.probes import (
     Judgement,

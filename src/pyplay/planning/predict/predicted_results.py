@@ -1,13 +1,16 @@
-"""Build the result that later tasks see during planning, for a task that the plan did not really run.
+"""Build the results and facts that later tasks see during planning.
 
-The result is an `Unknown` with some known members. For example, a command's result certainly has `rc` and `stdout`, but
-their values are not known until apply.
+A task that the plan did not really run gives an `Unknown` with some known members. For example, a command's result
+certainly has `rc` and `stdout`, but their values are not known until apply. Facts are gathered from the host as it is
+now. If an earlier task is predicted to change one, such as the host name, later tasks must see it as unknown.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.resources.kinds import KINDS
+from pyplay.planning.model.forecast import OPAQUE, Forecast
 from pyplay.planning.record import traits
 from pyplay.planning.record.protocol import CERTAIN
 from pyplay.playbook.action_table import traits_of
@@ -20,10 +23,22 @@ if TYPE_CHECKING:
 
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.source.shapes import ModuleOptions, Variables
 
 PREDICTED_RESULT_KEY = "_ansible_foreseen"
 """The result key that holds the `Unknown` which later tasks see instead of the result."""
+_STABLE = (
+    "architecture", "bios_", "board_", "chassis_", "date_time", "discovered_interpreter", "distribution", "effective_",
+    "env", "form_factor", "gather_subset", "machine", "module_setup", "os_family", "pkg_mgr", "processor", "product_",
+    "python", "real_", "service_mgr", "system", "user", "virtualization_", "_ansible_",
+)  # fmt: skip
+"""The prefixes of the facts that commands and packages are assumed not to change."""
+
+_ALTERED_BY_PATH = {
+    "/etc/ansible/facts.d/": ("local",),
+    "/etc/hosts": ("fqdn", "domain"),
+    "/etc/resolv.conf": ("dns",),
+}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -82,3 +97,31 @@ def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
     if not is_map(answer) or key not in answer:
         return {}
     return {key: unknown.derived(defined=True, members=_only(answer[key], rest, unknown)) if rest else answer[key]}
+
+
+def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
+    """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
+    by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
+    causes = [(forecast.changes_kind(name), kind.facts) for name, kind in KINDS.items() if kind.facts]
+    causes += [(forecast.writes(path), names) for path, names in by_path.items()]
+    altered = {name: cause for cause, names in causes if cause for name in names}
+    opaque = forecast.task_with_mark(OPAQUE)
+    predicted = dict(facts)
+    for name in facts:
+        short = name.removeprefix("ansible_")
+        cause = altered.get(short) or ("" if short.startswith(_STABLE) else opaque)
+        if cause:
+            predicted[name] = Unknown(f"the fact {short} after '{cause}'", defined=True)
+    return predicted
+
+
+def altered_facts(current: Any, forecast: Forecast) -> list[str]:
+    """Return the names of the facts in `current` that the steps in `forecast` may change."""
+    facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in (current if is_map(current) else ()))
+    return [name for name, value in predicted_facts(facts, forecast).items() if value is not None]
+
+
+def fact_names_in(answer: Mapping[str, Any]) -> list[str]:
+    """Return the names of the facts in a module's `answer`, except that of the discovered interpreter."""
+    facts = answer.get("ansible_facts")
+    return [name for name in facts if not name.startswith("discovered_")] if is_map(facts) else []

@@ -18,8 +18,8 @@ from pyplay.ledger.machines import bindings_of, is_reached, may_use
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.planning.model.removals import OWNER
 from pyplay.planning.record.examine import Terms, examine
-from pyplay.planning.record.machine_identity import dialled, machine_identity_of
 from pyplay.planning.record.protocol import observing_call
+from pyplay.planning.record.routes import dialled, machine_identity_of
 from pyplay.playbook.model import Task
 from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Computed
@@ -74,7 +74,7 @@ class Connect(Protocol):
         ...
 
     async def act(self, action: Mapping[str, Any], ledger: Ledger) -> str:
-        """Run an action that the ledger stores (see `lifecycle.on_destroy`). Return its error message, or ""."""
+        """Run an action that the ledger stores (see `lifecycle.triggers`). Return its error message, or ""."""
         ...
 
 

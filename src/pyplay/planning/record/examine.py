@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
-from pyplay.planning.record.machine_identity import machine_identity_of
 from pyplay.planning.record.protocol import (
     AS_APPROVED,
     CONTRADICTED,
@@ -29,6 +28,7 @@ from pyplay.planning.record.protocol import (
     Finding,
     take_marks,
 )
+from pyplay.planning.record.routes import machine_identity_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import dataclass, replace
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.model import DIGESTS
-from pyplay.planning.model.losses import added_lines
+from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -33,6 +33,17 @@ def has_same_state(approved: Call, observed: Sequence[Resource]) -> bool:
     """Whether the host is as the plan found it, so that a mismatch must come from what the task asks for."""
     planned = {resource.id: resource.before for resource in approved.resources}
     return all(planned.get(resource.id, resource.before) == resource.before for resource in observed)
+
+
+def added_lines(resource: Resource) -> list[str]:
+    """Return lines that name what the host has found to be new in the directory `resource`, if anything."""
+    if not (added := (resource.contents or {}).get("added")):
+        return []
+    return [
+        f"path {resource.id.identity}: its removal would also delete what is changed or new since the plan: "
+        + ", ".join(added),
+        f"for a cache or logs, allow that with `lifecycle: {{{FORCE_DESTROY}: true}}` on the task",
+    ]
 
 
 def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: bool) -> list[str]:
