@@ -1,7 +1,4 @@
-"""Update a ledger entry when a task reports what it did to the resource. All functions here are pure.
-
-An *entry* describes one resource. It holds a *claim* for each task that manages the resource (see `model.py`).
-"""
+"""Update a ledger entry when a task reports what it did to the resource. All functions here are pure."""
 
 from __future__ import annotations
 
@@ -185,6 +182,16 @@ def _keep_protection(claim: Claim, old: Claim | None) -> Claim:
 def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
     """Return `entry` with only the claim from the same task, host and loop item as `claim`."""
     return replace(entry, claims=tuple(other for other in entry.claims if other.claimant == claim.claimant))
+
+
+def by_claimant(entries: Iterable[LedgerEntry]) -> dict[tuple[str, ...], list[LedgerEntry]]:
+    """Return the entries of the existing resources that each task or loop item names, by `Claim.claimant`."""
+    claimed: dict[tuple[str, ...], list[LedgerEntry]] = {}
+    for entry in entries:
+        for claim in entry.claims if entry.attributes is not None else ():
+            if claim.present and not claim.implied:
+                claimed.setdefault(claim.claimant, []).append(entry)
+    return claimed
 
 
 class ClaimIndex:

@@ -3,8 +3,7 @@
 Secret values are encrypted and authenticated with the user's key. A value that was encrypted with a different
 key is read as `Unreadable`, and is written back unchanged.
 
-An *entry* describes one resource, and a *claim* one task that manages it (see `model.py`). A *body* is the JSON in a
-row. A *blob* is data that is stored separately, under its digest.
+A *body* is the JSON in a row. A *blob* is data that is stored separately, under its digest.
 """
 
 from __future__ import annotations
@@ -29,27 +28,8 @@ if TYPE_CHECKING:
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the canonical JSON text of a value."""
 
-_CLAIM_FIELDS = (
-    "item",
-    "name",
-    "order",
-    "action",
-    "module",
-    "arguments",
-    "machine",
-    "binding",
-    "route",
-    "lifecycle",
-    "run",
-    "watched",
-    "implied",
-    "along",
-    "handler",
-    "receipt",
-    "title",
-    "notify",
-    "sources",
-)
+_ALWAYS_STORED = ("stack", "host", "address", "present")  # the other fields of a claim are stored only if they are set
+_CLAIM_FIELDS = tuple(name for name in Claim.__annotations__ if name not in (*_ALWAYS_STORED, "secret", "unreadable"))
 _OWNERSHIPS = {item.value: item for item in Ownership}
 _IN_CLEAR = b"in clear: "
 _SENSITIVE_FIELDS = ("address", "item", "name", "title", "route", "lifecycle", "along")  # these may hold a secret
@@ -138,7 +118,7 @@ class RowCodec:
 
     def _write_claim(self, claim: Claim) -> dict[str, Any]:
         body = {name: value for name in _CLAIM_FIELDS if (value := getattr(claim, name))}
-        body |= {"stack": claim.stack, "host": claim.host, "address": claim.address, "present": claim.present}
+        body |= {name: getattr(claim, name) for name in _ALWAYS_STORED}
         if ON_DESTROY in claim.lifecycle:
             body["lifecycle"] = self._encrypt_members(claim.lifecycle, (ON_DESTROY,))
         if claim.secret:

@@ -1,8 +1,4 @@
-"""The kinds of document in the ledger, and `update`, which retries a write after a conflict.
-
-A *document* is a small piece of JSON, identified by a kind and a name. A *scope* is a machine or remote service, and a
-*stack* is one playbook's share of the ledger.
-"""
+"""The kinds of document in the ledger, and `update`, which retries a write after a conflict."""
 
 from __future__ import annotations
 

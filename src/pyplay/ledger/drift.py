@@ -103,10 +103,8 @@ def is_put_back(
     if entry.key.kind != "part" or entry.attributes is not None or actual is None or not entry.claims:
         return False
     file, last = entry.key.identity.partition("#")[0] + "#", entry.claims[-1]
-    removing, parts = (
-        arguments(last.arguments) or {},
-        (each for key, each in entries.items() if key.identity.startswith(file)),
-    )
+    removing = arguments(last.arguments) or {}
+    parts = (each for key, each in entries.items() if key.identity.startswith(file))
     adding = (claim for part in parts for claim in part.claims[-1:] if claim.present and claim.stack == last.stack)
     calls = (arguments(claim.arguments) or {} for claim in sorted(adding, key=lambda claim: claim.order))
     lines = [line for args in calls for line in str(args.get("line") or args.get("block") or "").splitlines()]

@@ -32,3 +32,8 @@ class StaleError(LedgerError):
 
 class LockedError(LedgerError):
     """Another process holds a lock."""
+
+
+def abridged(names: list[str]) -> str:
+    """Return the first three of `names` for a message, and how many more there are."""
+    return ", ".join(sorted(names)[:3]) + (f" and {len(names) - 3} more" if len(names) > 3 else "")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 from configparser import Error as ConfigError
 from configparser import RawConfigParser
@@ -71,7 +72,7 @@ def _here(path: str | Path = ".") -> Path:
 
 def _with_ledger(start: Path) -> Path | None:
     """Return the nearest directory, from `start` upward, with a ledger that the user owns."""
-    return next((path for path in map(Path, directories_with_ledger(str(start))) if not _foreign_owner(path)), None)
+    return next((path for path in map(Path, directories_with_ledger(str(start))) if not _other_owner(path)), None)
 
 
 def project_directory() -> Path:
@@ -154,7 +155,7 @@ def ledger_location(settings: Settings, named: Named) -> str:
         return _location(settings, _here())
     root = root_of(settings, named)
     # Another user's ledger is not trusted, because a ledger holds module calls that will run on hosts.
-    if owner := _foreign_owner(root):
+    if owner := _other_owner(root):
         message = f"the ledger {root / LEDGER_PATH} belongs to another user, {owner}"
         raise LedgerError.of("ledger", message, help="if you trust it, set `ledger_url` to its path")
     _check_settings_in_effect(settings, named, root)
@@ -186,7 +187,7 @@ def _check_settings_in_effect(settings: Settings, named: Named, root: Path) -> N
         raise LedgerError.of("ledger-elsewhere", message, help=hint)
 
 
-def _foreign_owner(project: Path) -> str | None:
+def _other_owner(project: Path) -> str | None:
     path = project / LEDGER_PATH
     return other_owner(str(path.parent), os.environ) or other_owner(str(path), os.environ)
 
@@ -200,6 +201,4 @@ def ledger_key(settings: Settings, vault: VaultSecrets | None) -> LedgerKey:
 
 
 def _derive_key(password: bytes, label: str) -> Key:
-    import hashlib  # noqa: PLC0415  # few ledgers take their key from a vault password
-
     return Key(hashlib.scrypt(password, salt=f"pyplay ledger {label}".encode(), n=1 << 14, r=8, p=1))

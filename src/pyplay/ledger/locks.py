@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
-from pyplay.ledger.errors import LedgerError, LockedError
+from pyplay.ledger.errors import LedgerError, LockedError, abridged
 from pyplay.ledger.model import WORKSPACE, Holder
 from pyplay.source.user import who_am_i
 
@@ -28,7 +28,6 @@ LEASE = 120.0
 
 _POLL_SECONDS = 0.2
 _SUSPENDED_SECONDS = 1.0  # if the renewing thread misses its turns for this long, the process was suspended
-_MAX_LISTED = 3  # lock names in a message
 
 
 def scope_lock(scope: str) -> str:
@@ -150,11 +149,9 @@ class Locks:
 def describe(locks: Mapping[str, Holder]) -> str:
     """Describe the holder of the first of `locks`, and the other locks that it holds."""
     holder = locks[min(locks)]
-    names = sorted("the workspace" if name == WORKSPACE else name for name, other in locks.items() if other == holder)
-    listed = ", ".join(names[:_MAX_LISTED]) + (
-        f" and {len(names) - _MAX_LISTED} more" if len(names) > _MAX_LISTED else ""
-    )
-    return f"{holder.who} (process {holder.pid}) has locked {listed} for `{holder.operation}` since {holder.since}"
+    names = ["the workspace" if name == WORKSPACE else name for name, other in locks.items() if other == holder]
+    who = f"{holder.who} (process {holder.pid})"
+    return f"{who} has locked {abridged(names)} for `{holder.operation}` since {holder.since}"
 
 
 def is_this_process(holder: Holder) -> bool:

@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.documents import INTENT, MACHINE, VOID
+from pyplay.ledger.errors import abridged
 from pyplay.ledger.model import Key, Transaction
 from pyplay.startup.dataclass import replace
 
@@ -42,7 +43,6 @@ MIXED = "mixed"
 
 _MARKS = ("id", "host_key")
 _NO_HOST = "pyplay.builtin.data"  # the one module whose claims do not come from a host
-_MAX_LISTED = 3
 
 
 def digest_of(kind: str, value: object) -> str:
@@ -246,19 +246,19 @@ def review(
     replaced = [name for name in seen if is_other_machine(known.get(name), seen[name])]
     if replaced:
         message = (
-            f"{_join_names(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
+            f"{abridged(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
         )
         yield replaced, _warning("machine-replaced", message, "use a separate --workspace for each set of machines")
     unproven = [name for name in seen.keys() - replaced if not is_proven(known.get(name), seen[name])]
     if unproven:
         message = (
-            f"{_join_names(unproven)}: the ledger does not record this host's tasks, because it may be another "
+            f"{abridged(unproven)}: the ledger does not record this host's tasks, because it may be another "
             "machine: it withholds its machine id, or is reached in a new way and its host key is new or unknown"
         )
         hint = "if it has moved, run: pyplay ledger rebind HOST; if it was rebuilt: pyplay ledger forget 'HOST:*'"
         yield unproven, _warning("machine-unproven", message, hint)
     if mixed := [name for name in seen if seen[name].get("binding") == MIXED]:
-        message = f"{_join_names(mixed)}: this name led to several machines; the ledger records at most one of them"
+        message = f"{abridged(mixed)}: this name led to several machines; the ledger records at most one of them"
         yield mixed, _warning("machine-mixed", message, "give each machine a name of its own")
     rekeyed = [
         name
@@ -267,7 +267,7 @@ def review(
     ]
     if rekeyed:
         message = (
-            f"{_join_names(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
+            f"{abridged(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
         )
         yield rekeyed, _warning("machine-rekeyed", message, "if it was rebuilt, run: pyplay ledger forget 'HOST:*'")
     for names in _names_by_machine({**known, **seen}):
@@ -277,13 +277,12 @@ def review(
             hint = f"add `moved: [{{from: 'host:{former[0]}', to: 'host:{current[0]}'}}]` to a play"
             hint += ", but only if you renamed it: a host can fake this to obtain the other host's saved file contents"
             message = (
-                f"{current[0]} appears to be the machine that the ledger knows as {_join_names(former)}; "
-                "was it renamed?"
+                f"{current[0]} appears to be the machine that the ledger knows as {abridged(former)}; was it renamed?"
             )
             yield former, _warning("machine-renamed", message, hint)
         elif current:
             message = (
-                f"{_join_names(names)} are the same machine, but the ledger tracks their resources and locks separately"
+                f"{abridged(names)} are the same machine, but the ledger tracks their resources and locks separately"
             )
             yield (), _warning("machine-twice", message, "manage it under one name, or give clones their own host keys")
 
@@ -293,12 +292,6 @@ def _names_by_machine(machines: Mapping[str, Machine]) -> Iterator[list[str]]:
     for name, machine in machines.items():
         names[machine.get("id"), machine.get("host_key")].append(name)
     return (group for identifiers, group in names.items() if any(identifiers) and len(group) > 1)
-
-
-def _join_names(names: Sequence[str]) -> str:
-    return ", ".join(sorted(names)[:_MAX_LISTED]) + (
-        f" and {len(names) - _MAX_LISTED} more" if len(names) > _MAX_LISTED else ""
-    )
 
 
 def _warning(code: str, message: str, hint: str) -> Diagnostic:

@@ -4,6 +4,10 @@
 - A *claim* says that a task manages that resource. An entry can have several claims.
 - A *scope* is where the resource is: a machine, or an endpoint such as a database server.
 - A *stack* is the set of claims of one playbook.
+- A *workspace* is an independent namespace in the database.
+- An *intent* is written before a change is made, so that the change can be traced if the apply is interrupted.
+- A *document* is any other piece of JSON, such as the record of a run or a machine.
+- A resource is *tainted* if its last change failed, or its task failed after creating it. The next apply replaces it.
 - *Drift* is a difference between a resource's real state and the state that its entry records.
 
 Values are unencrypted here. `codec.py` encrypts the secret ones before they are stored.

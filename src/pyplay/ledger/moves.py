@@ -1,7 +1,6 @@
 """Moves: renaming a host, stack, task address or resource in the ledger.
 
 Users request moves with a play's `moved` keyword or with `pyplay ledger mv`. Everything here is a pure function.
-A *stack* is one playbook's share of the ledger. `model.py` explains entries and claims.
 """
 
 from __future__ import annotations

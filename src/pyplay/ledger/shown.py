@@ -1,7 +1,4 @@
-"""Convert ledger entries to the JSON that `pyplay ledger` shows. Secrets are left out.
-
-An *entry* describes one resource, and a *claim* one task that manages it (see `model.py`).
-"""
+"""Convert ledger entries to the JSON that `pyplay ledger` shows. Secrets are left out."""
 
 from __future__ import annotations
 

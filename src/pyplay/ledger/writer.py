@@ -1,8 +1,6 @@
 """Record in the ledger what a run's tasks report about their resources.
 
 The controller writes the reports in batches. It needs no lock for that, because a batch is retried after a conflict.
-
-An *entry* describes one resource, a *claim* one task that manages it, and a *scope* is a machine or remote service.
 """
 
 from __future__ import annotations
@@ -117,13 +115,12 @@ class Writer:
             key, previous = report.key, entries.get(report.key)
             if previous is not None and len(previous.claims) > MANY_CLAIMS:
                 indexes[key] = ClaimIndex(previous.claims)
-            if previous is not None and key in indexes:
-                entries[key] = self._apply_report(
-                    indexes[key].condense(previous, report.claim.claimant), report, transaction
-                )
-                indexes[key].update(entries[key], report.claim.claimant)
-            else:
-                entries[key] = self._apply_report(previous, report, transaction)
+            index = indexes.get(key)
+            if previous is not None and index is not None:
+                previous = index.condense(previous, report.claim.claimant)
+            entries[key] = self._apply_report(previous, report, transaction)
+            if index is not None:
+                index.update(entries[key], report.claim.claimant)
             self._update_file_content(entries, report)
             if paths is not None:
                 paths.add(_place(key), key)

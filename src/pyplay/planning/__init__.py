@@ -1,5 +1,16 @@
 """Plans, applies, drift, removals and lifecycle rules. Start reading at `flow`.
 
 A *plan* predicts what each task will change on each host, and an *apply* runs the playbooks while checking each task
-against the plan. Both are ordinary runs with a special mode in the workers. Plain runs do not load this package.
+against the plan. Both are ordinary runs with a special mode in the workers. Plain runs load only what chooses a mode.
+
+These terms are used throughout. `ledger/model.py` explains those of the *ledger*, the database of applied resources.
+
+- A *step* is a plan's entry for one task or loop item on one host.
+- An *address* is a name for a task that stays the same between runs (see `playbook/addresses.py`).
+- A *probe* is a module call in check mode, from which a step is predicted.
+- The *forecast* of a machine holds the predicted effects of the steps so far, which the machine does not show yet.
+- A step is *settled* if no earlier step can affect what its probe saw.
+- A step is *undecided* if it cannot be predicted at all, for example because it depends on the output of a command. It
+  is *contingent* if it runs only after a failure.
+- An *orphan* is a recorded resource that no task manages any more.
 """

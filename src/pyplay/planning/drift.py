@@ -1,8 +1,7 @@
 """Find *drift*: differences between the resources on hosts and the state that the ledger recorded for them.
 
-Each machine is *visited*, which means that modules are called on it without a playbook. The direct call runs a
-*survey*, which reads the current state of the recorded resources. With `accepts`, that state is written to the ledger.
-The docstring of this package explains entries, scopes, claims and stacks.
+A `StateReader` reads the recorded resources of each machine, in a direct call. With `accepts`, what it finds is written
+to the ledger.
 """
 
 from __future__ import annotations
@@ -17,7 +16,6 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, drifted_attributes
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
-from pyplay.ledger.machines import known_machines
 from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
@@ -65,7 +63,7 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool) -> dict[str, 
         message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
         hint = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
         raise LedgerError.of("empty-ledger", message, help=hint)
-    machine_records, machines = known_machines(ledger), dict[str, dict[str, Any]]()
+    machines: dict[str, dict[str, Any]] = {}
 
     def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
         machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
@@ -77,18 +75,9 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool) -> dict[str, 
         elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
             hint = "its changes may show up as drift"
             project.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
-        direct_calls = {
-            machine: StateReader(ledger, machine, machine_scopes, stack, hosts)
-            for machine, machine_scopes in scopes.items()
-        }
-        connection_vars = {machine: machine_records.get(machine, {}).get("words", {}) for machine in scopes}
-        for machine, answer in call_hosts(
-            project,
-            direct_calls,
-            connection_vars=connection_vars,
-            on_answer=add_report,
-            zygote=project.caller.zygote,
-        ).items():
+        readers = {machine: StateReader(ledger, machine, own, stack, hosts) for machine, own in scopes.items()}
+        answers = call_hosts(project, ledger, readers, on_answer=add_report, zygote=project.caller.zygote)
+        for machine, answer in answers.items():
             if machine not in machines:
                 add_report(machine, answer)
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)

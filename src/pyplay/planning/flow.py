@@ -12,15 +12,20 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay import VERSION
+from pyplay.planning.file.overrides import request_of
 from pyplay.planning.loading import load
+from pyplay.planning.render.approval import check_can_ask, is_approved
+from pyplay.planning.render.plan_text import PlanText, summary
 from pyplay.run.opening import open_project, open_quietly
 from pyplay.run.remembering import Remembering
+from pyplay.source.user_key import ensure_key, find_key
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping
+    from collections.abc import Callable, Generator, Mapping, Sequence
 
     from pyplay.ledger.locks import Locks
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.planning.apply.with_ledger import EarlyLocks
     from pyplay.planning.model.records import Proposal
     from pyplay.planning.model.steps import Plan
@@ -64,7 +69,6 @@ def plan(request: PlanRequest, caller: Caller) -> tuple[Mapping[str, Any], Conso
     """Make a plan. Return its document, and the console on which to show it. Raises AuthorError."""
     with Remembering() as history:
         document, console = _plan(request, caller, partial(history.watch, kind="plan"))
-        from pyplay.planning.render.plan_text import summary  # noqa: PLC0415
 
         history.planned(summary(document), complete=document["complete"])
         return document, console
@@ -80,7 +84,6 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[Mapping[s
             made = _make(project, console, destroy=request.destroy)
             return making.describe(project, made, brief=request.brief and not project.options.verbosity), console
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
-    from pyplay.source.user_key import ensure_key  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
@@ -106,8 +109,6 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
     """Apply a plan, and return the exit code. A new plan is shown and needs approval. Raises AuthorError."""
     with Remembering() as history:
         if request.run is None:
-            from pyplay.planning.file.overrides import request_of  # noqa: PLC0415
-
             path = request.plan_file or ""
             proposal, watch = restore(path), partial(history.watch, kind="apply", words=("apply", path))
             run = request_of(proposal.options, request.overrides or {})
@@ -119,8 +120,6 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
 def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch) -> int | None:
     """Return the exit code of the apply, or None if the user declines the plan."""
     from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
-    from pyplay.planning.render.approval import check_can_ask, is_approved  # noqa: PLC0415
-    from pyplay.planning.render.plan_text import PlanText  # noqa: PLC0415
 
     if not request.auto_approve:
         check_can_ask(run.playbooks)
@@ -131,6 +130,18 @@ def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watc
             return None
         caller = replace(caller, zygote=None)
         return carry_out(proposal, run, request, caller, watch, earlier=project, locks=early_locks.locks)
+
+
+def import_existing(
+    request: RunRequest, caller: Caller, *, patterns: Sequence[str], own: bool
+) -> tuple[Plan, list[LedgerEntry]]:
+    """Plan `request`, and record the resources that exist already. Return the plan and their entries."""
+    from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
+    from pyplay.planning.record.importing import record_existing  # noqa: PLC0415
+
+    with EarlyLocks("ledger import") as early:
+        proposal, project, _ = propose(request, replace(caller, zygote=None), early)
+        return proposal.plan, record_existing(project, proposal.plan, early.locks, patterns=patterns, own=own)
 
 
 def propose(
@@ -165,7 +176,6 @@ def propose(
 def restore(path: str) -> Proposal:
     """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
     from pyplay.planning.file.plan_file import read_proposal  # noqa: PLC0415
-    from pyplay.source.user_key import find_key  # noqa: PLC0415
 
     return read_proposal(path, find_key(os.environ))
 

@@ -36,10 +36,7 @@ def command(**params: Any) -> int:
 def request_of(params: Mapping[str, Any]) -> RunRequest:
     """Return the request among the options of a destroy. Raises OptionsError if they name no stack."""
     if not params["playbooks"] and not params["stack"]:
-        raise OptionsError.of(
-            "no-stack",
-            "no playbook or stack to destroy",
-            help="name a playbook, or use --stack NAME",
-        )
+        hint = "name a playbook, or use --stack NAME"
+        raise OptionsError.of("no-stack", "no playbook or stack to destroy", help=hint)
     limits: list[int] = [params[name] for name in ("forks", "parallelism") if params[name]]
     return o.request({**params, "forks": min(limits, default=None)})

@@ -1,6 +1,6 @@
 """`pyplay ledger`: inspect and correct the record of applied resources.
 
-`planning.record` explains the terms used here, such as entry, claim, stack, intent and workspace.
+`ledger/model.py` explains the terms used here, such as entry, claim, stack, intent and workspace.
 """
 
 from __future__ import annotations
@@ -21,24 +21,21 @@ import yaml
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
-from pyplay.ledger import locks as ledger_locks
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import LedgerEntry, Ownership
-from pyplay.ledger.moves import move_of
+from pyplay.ledger.locks import describe
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
-from pyplay.ledger.store.moved import MovedLedger
 from pyplay.planning.record import editing
-from pyplay.planning.record.opening import locks_of, open_ledger, record_key
+from pyplay.planning.record.opening import open_ledger
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import REQUEST_FIELDS
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
@@ -78,12 +75,6 @@ def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[
 
 def _print_line(line: str) -> None:
     sys.stdout.write(one_line(line) + "\n")
-
-
-def _check_exists(ledger: Ledger) -> None:
-    if not ledger.lineage():
-        message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
-        raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
 
 
 def _print_entries(verb: str, entries: Iterable[LedgerEntry]) -> None:
@@ -138,35 +129,20 @@ def workspaces(_project: Project, ledger: Ledger) -> None:
 @_subcommand("mv", LOCK, [click.argument("old"), click.argument("new")])
 def move(project: Project, ledger: Ledger, *, old: str, new: str) -> None:
     """Rename a host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY."""
-    moved = MovedLedger(ledger, [move_of(old, new)])
-    with locks_of(project, ledger, "ledger mv") as locks:
-        locks.take([ledger_locks.WORKSPACE] if ledger.lineage() else ())
-        if not moved.make_moves():
-            raise LedgerError.of(
-                "no-entry",
-                f"'{old}' is not in the ledger",
-                help="run `pyplay ledger show '*'` to see the names",
-            )
+    editing.move(project, ledger, old, new)
     _print_line(f"Moved {old} to {new}")
 
 
 @_subcommand("own", LOCK, _KEYS)
 def own(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
     """Treat resources as created by pyplay, so that --prune and destroy remove them."""
-
-    def make_owned(entry: LedgerEntry) -> LedgerEntry:
-        is_owned = entry.ownership is Ownership.OWNED
-        return entry if is_owned else replace(entry, ownership=Ownership.OWNED, original=None, kept="")
-
-    _print_entries("Owned", editing.edit(project, ledger, keys, "own", make_owned))
+    _print_entries("Owned", editing.own(project, ledger, keys))
 
 
 @_subcommand("untaint", LOCK, _KEYS)
 def untaint(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
     """Clear the taint that a failed change left on resources."""
-    _print_entries(
-        "Untainted", editing.edit(project, ledger, keys, "untaint", lambda entry: replace(entry, tainted=False))
-    )
+    _print_entries("Untainted", editing.untaint(project, ledger, keys))
 
 
 @_subcommand("rebind", LOCK, [click.argument("hosts", nargs=-1, required=True)])
@@ -185,10 +161,7 @@ def forget(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
 @_subcommand("adopt-key", LOCK)
 def adopt_key(project: Project, ledger: Ledger) -> None:
     """Use your key from now on, after the workspace's key was lost. What the old key has encrypted stays unreadable."""
-    _check_exists(ledger)
-    with locks_of(project, ledger, "ledger adopt-key") as locks:
-        locks.take([ledger_locks.WORKSPACE])
-        record_key(ledger)
+    editing.adopt_key(project, ledger)
     _print_line(
         f"The workspace {ledger.workspace} now uses your key; apply each playbook once to encrypt its records anew"
     )
@@ -197,7 +170,7 @@ def adopt_key(project: Project, ledger: Ledger) -> None:
 @_subcommand("pull")
 def pull(_project: Project, ledger: Ledger) -> None:
     """Write the whole workspace to standard output, for a backup or for `push`. Secrets stay encrypted."""
-    _check_exists(ledger)
+    editing.check_exists(ledger)
     with tempfile.TemporaryFile("w+") as spool:  # so that a slow pipe does not block the ledger's writers
         dump.pull(ledger, spool)
         spool.seek(0)
@@ -210,11 +183,10 @@ _FORCE = o.option("--force", is_flag=True, help="Overwrite a newer or unrelated 
 @_subcommand("push", LOCK, [_FORCE, click.argument("file", type=click.File("rb"))])
 def push(project: Project, ledger: Ledger, *, file: IO[bytes], force: bool) -> None:
     """Replace the workspace with a FILE that `pull` wrote; - is standard input."""
-    with tempfile.TemporaryFile() as spool, locks_of(project, ledger, "ledger push") as locks:
+    with tempfile.TemporaryFile() as spool:
         shutil.copyfileobj(file, spool)
         spool.seek(0)
-        locks.take([ledger_locks.WORKSPACE])
-        dump.push(ledger, spool, force=force)
+        editing.push(project, ledger, spool, force=force)
     _print_line(f"Pushed to the workspace {ledger.workspace} of {ledger.database.shown}")
 
 
@@ -225,18 +197,14 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
     holders = sorted({holder.id for holder in locks.values()})
     if holder_id is None:
         for held_by in holders:
-            _print_line(
-                f"{held_by}  {ledger_locks.describe({name: by for name, by in locks.items() if by.id == held_by})}",
-            )
+            own_locks = {name: holder for name, holder in locks.items() if holder.id == held_by}
+            _print_line(f"{held_by}  {describe(own_locks)}")
     elif holder_id in holders:
         ledger.unlock(holder_id)
         _print_line(f"Unlocked {holder_id}")
     else:
-        raise LedgerError.of(
-            "no-lock",
-            f"'{holder_id}' holds no lock",
-            help="run `pyplay ledger unlock` to list the holders",
-        )
+        hint = "run `pyplay ledger unlock` to list the holders"
+        raise LedgerError.of("no-lock", f"'{holder_id}' holds no lock", help=hint)
 
 
 @command.command("import", cls=o.Command, context_settings=_HELP)
@@ -246,21 +214,10 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def import_resources(**params: Any) -> int:
     """Record the current state of the existing resources that playbooks manage."""
-    from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
-    from pyplay.planning.flow import propose  # noqa: PLC0415  # the other subcommands run no task
-    from pyplay.planning.record.importing import import_existing, skipped_note  # noqa: PLC0415
+    from pyplay.planning.flow import import_existing  # noqa: PLC0415  # the other subcommands run no task
+    from pyplay.planning.record.importing import skipped_note  # noqa: PLC0415
 
-    with EarlyLocks("ledger import") as early_locks:
-        proposal, project, _ = propose(o.request(params), replace(o.caller(params), zygote=None), early_locks)
-        with closing(open_ledger(project)) as ledger:
-            plan = proposal.plan
-            entries = (
-                import_existing(
-                    project, ledger, plan, plan.ledger, early_locks.locks, patterns=params["only"], own=params["own"]
-                )
-                if plan.ledger and early_locks.locks
-                else []
-            )
+    plan, entries = import_existing(o.request(params), o.caller(params), patterns=params["only"], own=params["own"])
     _print_entries("Imported", entries)
     _print_line(f"{len(entries)} imported.{skipped_note(plan)}")
     return 0 if plan.is_complete else 1

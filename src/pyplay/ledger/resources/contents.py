@@ -30,11 +30,8 @@ def validate_contents(reported: Any) -> dict[str, Any] | None:
     if isinstance(names := reported.get("names"), str) and _NAMES.fullmatch(names):
         has_versions = isinstance(versions := reported.get("versions"), str) and _NAMES.fullmatch(versions)
         return {**counts, "names": names, **({"versions": versions} if has_versions else {})}
-    return (
-        {**counts, "since": since}
-        if isinstance(since := reported.get("since"), float) and math.isfinite(since)
-        else None
-    )
+    since = reported.get("since")
+    return {**counts, "since": since} if isinstance(since, float) and math.isfinite(since) else None
 
 
 def describe_contents(contents: Mapping[str, Any]) -> str:

@@ -158,11 +158,8 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
 def _declarations(document: JsonObject) -> dict[str, Declaration]:
     tables: Any = document[TOP_KEY] or {}
     if not is_map(tables):
-        raise _error(
-            f"'{TOP_KEY}' must be a mapping",
-            _key_origin(document, TOP_KEY),
-            "write each module's name as a key below it",
-        )
+        hint = "write each module's name as a key below it"
+        raise _error(f"'{TOP_KEY}' must be a mapping", _key_origin(document, TOP_KEY), hint)
     return {str(module): declaration_of(module, table, _key_origin(tables, module)) for module, table in tables.items()}
 
 

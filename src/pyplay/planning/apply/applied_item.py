@@ -1,12 +1,11 @@
 """Check one task or loop item of an apply against its planned step.
 
-A *step* is the plan's entry for one task or loop item on one host. The worker finds the item's step and compares the
-arguments. It then sends each planned module call along with the real call. The host compares the plan with its current
-state before it changes anything. A mismatch is a *contradiction*, which stops the host.
-A step that only reads is repeated, and `applied_task` follows up on a result that differs from the plan.
+The worker finds the item's step and compares the arguments. It then sends each planned module call along with the real
+call. The host compares the plan with its current state before it changes anything. A mismatch is a *contradiction*,
+which stops the host. A step that only reads is repeated, and `applied_task` follows up on a result that differs from
+the plan.
 
-A step is *settled* if no earlier step could affect its prediction. Other steps are checked less strictly. The *ledger*
-is the database in which an apply records the resources that it manages.
+A step that is not settled is checked less strictly.
 """
 
 from __future__ import annotations
@@ -39,7 +38,7 @@ from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, RunActi
 from pyplay.variables.versions import ABSENT, VERSIONS
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Mapping, Sequence
+    from collections.abc import Awaitable, Iterator, Mapping, Sequence
 
     from pyplay.actions.base import ActionCall
     from pyplay.ledger.resources.model import ResourceId
@@ -155,10 +154,8 @@ class AppliedItem:
         self._checks.rereads[self._recorder.position] = reread
         if facts := list(reread.of_facts()):
             stored = {each.name: each.stored for each in facts if each.stored is not ABSENT}
-            layers = {"facts": stored, VERSIONS: {each.key: each for each in facts}}
-            self._item.loop_state.store.merge(
-                {layer: {self._item.facts_owner: values} for layer, values in layers.items()}
-            )
+            owner, versions = self._item.facts_owner, {each.key: each for each in facts}
+            self._item.loop_state.store.merge({"facts": {owner: stored}, VERSIONS: {owner: versions}})
         return dict(reread.stored)
 
     async def _mark_renewed(self, proceed: RunAction, call: ActionCall) -> Result:
@@ -182,22 +179,15 @@ class AppliedItem:
             await self._verify_failure(call, step)
             return to_stored(step.answer)  # a copy
         if self._apply_options.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
-            binding = (
-                self._recorder.ledger_view.planned_binding(step.scope or self._item.host)
-                if self._recorder.ledger_view
-                else ""
-            )
-            self._recorder.calls, self._recorder.claimant.route = (
-                [replace(each, binding=binding) for each in step.calls],
-                step.route,
-            )
+            ledger_view = self._recorder.ledger_view
+            binding = ledger_view.planned_binding(step.scope or self._item.host) if ledger_view else ""
+            self._recorder.calls = [replace(each, binding=binding) for each in step.calls]
+            self._recorder.claimant.route = step.route
             return to_stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._verify_unchanged(call)
         self._planned_step = self._reference = step
-        self._planned_calls = {
-            _call_key(planned_call.module, planned_call.args): planned_call for planned_call in step.calls
-        }
+        self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
         return await proceed(call)
 
     async def _remove_replaced(self, step: Step) -> Step:
@@ -206,12 +196,12 @@ class AppliedItem:
         Raises HaltError or ActionRefused if they cannot be removed.
         """
         rules = self._rules
-        if rules is None or (removed := await begin_replacement(self._recorder, rules, step)) is None:
+        if rules is None or (removed := await _begin_replacement(self._recorder, rules, step)) is None:
             return step
         if removed.status is not Status.DONE:
             raise _contradiction([removed.reason]) if removed.status is Status.LEFT else ActionRefused(removed.reason)
         self._settled = False
-        return after_removal(step) if rules.is_renewed else step
+        return _after_removal(step) if rules.is_renewed else step
 
     async def _verify_unchanged(self, call: ActionCall) -> dict[str, Any]:
         """Run the action in check mode, and raise HaltError if it would change something.
@@ -245,14 +235,12 @@ class AppliedItem:
             raise HaltError(make_result(f"The host is skipped because it is {status} in the plan."))
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
-        if self._exemption.granted or (
-            not steps and self._approvals.allows_unplanned(self._item.host, self._item.play.address)
-        ):
+        is_free = not steps and self._approvals.allows_unplanned(self._item.host, self._item.play.address)
+        if self._exemption.granted or is_free:
             return None
         if not steps:
-            raise _contradiction(
-                ["the plan does not include this task for this host", *self._checks.causes(volatile=True)]
-            )
+            causes = self._checks.causes(volatile=True)
+            raise _contradiction(["the plan does not include this task for this host", *causes])
         if not matching:
             raise _contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
         step = matching[0]
@@ -358,16 +346,20 @@ class AppliedItem:
         """
         if planned.changed or self._apply_options.strict or all(each.id.kind != "part" for each in planned.resources):
             return False
-        earlier = takewhile(lambda step: step is not self._planned_step, self._approvals.host(self._item.host).steps)
-        return any(step.verdict is Verdict.ACTION and traits_of(step.action).text == "command" for step in earlier)
+        actions = (step for step in self._earlier_steps() if step.verdict is Verdict.ACTION)
+        return any(traits_of(step.action).text == "command" for step in actions)
+
+    def _earlier_steps(self) -> Iterator[Step]:
+        return takewhile(lambda step: step is not self._planned_step, self._approvals.host(self._item.host).steps)
 
     def _inventories(self, planned: Call) -> dict[ResourceId, Mapping[str, Any]]:
         """Return what the directories held that the call removes, unless an earlier task may have added to them."""
         is_settled = self._settled and self._planned_step is not None and self._planned_step.settled
         pairs = ((each.id, inventory_of(each, self._apply_options.planned_at)) for each in planned.resources)
         inventories = {key: inventory for key, inventory in pairs if inventory and is_settled}
-        earlier = takewhile(lambda step: step is not self._planned_step, self._approvals.host(self._item.host).steps)
-        if inventories and any(map(may_write_anywhere, earlier)):  # the first check has compared the files
+        if inventories and any(
+            map(may_write_anywhere, self._earlier_steps())
+        ):  # the first check has compared the files
             return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
         return inventories
 
@@ -389,14 +381,8 @@ class AppliedItem:
             return ["the job did nothing, because the host no longer matches the plan"]
         lines, step = describe_mismatch(planned, finding.resources, settled=self._settled), self._planned_step
         shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
-        if (
-            shows_diffs
-            and not self._checks.hides_values()
-            and step
-            and step.settled
-            and len(step.calls) == 1
-            and (step.diffs or not planned.changed)
-        ):
+        has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
+        if step and has_diff and shows_diffs and not self._checks.hides_values():
             lines += edited_lines(step.diffs, finding.result.get("diff"), self._item.base.environment.secrets.mask)
         return lines + (
             self._checks.causes() if not self._settled or has_same_state(planned, finding.resources) else []
@@ -409,7 +395,7 @@ def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:
     return family, str(args.get("dest") or args.get("path") or "")
 
 
-async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
+async def _begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
     """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none."""
     planned, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
     if SPREAD_FROM in step.lifecycle:
@@ -437,7 +423,7 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
     return outcome
 
 
-def after_removal(step: Step) -> Step:
+def _after_removal(step: Step) -> Step:
     """Return `step`, reduced to what can still be checked after its old resources have been removed.
 
     The arguments can still be checked. So can the values that change by themselves, such as a package's latest version.

@@ -1,7 +1,7 @@
 """Observe an apply (the run that carries out a plan) in the controller, and count what it does on each host.
 
-An apply is an ordinary run with `Applier` as its observer. Afterwards, `cli` reads the applier to print the summary and
-to decide which replaced resources may be removed. A *step* is the plan's entry for one task or loop item on one host.
+An apply is an ordinary run with `Applier` as its observer. Afterwards, `applying` reads the applier to print the
+summary and to decide which replaced resources may be removed.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from pyplay.planning.apply.first_check import FirstCheck
 from pyplay.planning.apply.rereads import ReadTrail, explanation, flipped, source_of
 from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.model.approvals import Approvals
+from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Verdict
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.trigger_history import History
@@ -60,9 +61,8 @@ class ReplacementProgress:
     def result_received(self, task: Task, result: TaskResult) -> None:
         """Process a result."""
         self.history.add(result.host, steps_of(result))
-        if result.unreachable or (
-            result.failed and (task.lifecycle or traits_of(task.resolved_action).may_manage or not result.ignored)
-        ):
+        is_excused = result.ignored and not (task.lifecycle or traits_of(task.resolved_action).may_manage)
+        if result.unreachable or (result.failed and not is_excused):
             self.failed_hosts.add(result.host)
         for step in steps_of(result):
             if step.replacement is not None:
@@ -191,22 +191,17 @@ class Applier(Observer):
         around `task` one at a time.
         """
         address = stable_address(task.address)
-        return address in self._removing_addresses or (
-            task.ignore_errors is not True and address in self._failing_addresses
-        )
+        is_failing = task.ignore_errors is not True and address in self._failing_addresses
+        return is_failing or address in self._removing_addresses
 
     @cached_property
     def _removing_addresses(self) -> set[str]:
-        return {
-            stable_address(step.address) for _, step, replacement in self.plan.replacements if replacement.removes_first
-        }
+        return {stable_address(step.address) for _, step, each in self.plan.replacements if each.removes_first}
 
     @cached_property
     def _failing_addresses(self) -> set[str]:
-        hosts = (host for host in self.plan.hosts.values() if host.status is HostStatus.PLANNED)
-        return {
-            stable_address(step.address) for host in hosts for step in host.steps if step.verdict is Verdict.FAILURE
-        }
+        steps = (step for _, host in planned_hosts(self.plan) for step in host.steps)
+        return {stable_address(step.address) for step in steps if step.verdict is Verdict.FAILURE}
 
     def keeps_old_resources(self, host: str, code: int) -> bool:
         """Whether `create_before_destroy` must not remove anything on `host`, after tasks that ended with `code`."""

@@ -23,7 +23,7 @@ from pyplay.planning.model.steps import HostStatus, Plan
 from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
-from pyplay.planning.remove.remover import Remover, group_removals
+from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.playbook.addresses import stable_address
@@ -102,9 +102,8 @@ def apply_plan(
             pending.end_includes(() if code else plan.hosts)
             pending.write(finished=() if code or restricting_option(project) else plan.hosts)
             if any(plan.replacements):
-                code = retire(
-                    Remover(project, console, recording.ledger), applier, recording.stack, recording.run, code=code
-                )
+                remover = Remover(project, console, recording.ledger)
+                code = _retire(remover, applier, recording.stack, recording.run, code=code)
             unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
             code = prune(
                 project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
@@ -141,7 +140,7 @@ def _format_task_names(tasks: Sequence[str]) -> str:
     )
 
 
-def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
+def _retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
     """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
 
     `run` is the apply's name in the ledger, and `code` is the exit code of its tasks. If any task failed on a host,
@@ -162,17 +161,12 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
         remover.print_line(
             f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
         )
-    if any(replacement.removes_first for replacement in replacing.started.values()) or any(
-        removal.changes for removal in due_removals
-    ):
+    has_removed = any(replacement.removes_first for replacement in replacing.started.values())
+    if has_removed or any(removal.changes for removal in due_removals):
         update(remover.ledger, partial(_mark_irreversible, remover.ledger, run))
     if not due_removals:
         return code
-    ordered = [
-        removal
-        for group in group_removals(due_removals, lambda removal: removal.key.scope).values()
-        for removal in in_order(group)
-    ]
+    ordered = [removal for group in by_scope(due_removals).values() for removal in in_order(group)]
     code, counts = remover.carry_out(list(recheck_orphans(remover, ordered, run)), stack, "prune")
     remover.print_line(f"Old resources: {counts}.")
     return code
@@ -206,6 +200,5 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
 
 
 def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
-    return Transaction(
-        put=[replace(entry, tainted=True) for key, entry in ledger.entries(scope).items() if key in keys]
-    )
+    entries = ledger.entries(scope)
+    return Transaction(put=[replace(entry, tainted=True) for key, entry in entries.items() if key in keys])

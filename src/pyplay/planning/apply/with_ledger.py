@@ -1,7 +1,6 @@
 """The ledger's part in an apply: take locks, and reject a stale plan.
 
-A plan is *stale* if the ledger has changed since the plan was made. An *intent* records a change before it is made.
-The docstring of this package explains the other terms, such as stack, scope and claim.
+A plan is *stale* if the ledger has changed since the plan was made.
 """
 
 from __future__ import annotations

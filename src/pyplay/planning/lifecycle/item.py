@@ -2,9 +2,6 @@
 
 `ItemRules.around` wraps the parts that the item has anyway: those of a plain recording, a plan or an apply. What plans
 and applies add to the rules is in `predict.planned_lifecycle` and `apply.applied_item`.
-
-The *ledger* is the database of applied resources. A resource is *tainted* if its task created it and then failed, for
-example in a postcondition. The next apply replaces a tainted resource.
 """
 
 from __future__ import annotations
@@ -245,7 +242,7 @@ class ItemRules:
         name = address + key if address.startswith(f"{stack} > ") else f"{stack}: {address}{key}"
         recorded = ledger_view.lifecycle.claimed(machine, self._item.host, address, key)
         name = name if machine == self._item.host else f"{name} for {self._item.host}"
-        return data_finding(args["input"], name, recorded)
+        return _data_finding(args["input"], name, recorded)
 
     def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
         keys = [Key(each.endpoint or self._recorder.machine(), *each.id) for each in resources]
@@ -355,7 +352,7 @@ def _as_unchanged(finding: Finding, more: Mapping[str, Any]) -> Finding:
     return replace(finding, result={**result, **more, "changed": False}, resources=tuple(resources))
 
 
-def data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
+def _data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
     """Report the resource of `pyplay.builtin.data`, a `value` that exists only in the ledger, as a module call would.
 
     `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 from pyplay.actions.base import ActionRefused
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
-from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.store.sql import connect
+from pyplay.planning.record.claiming import machine_behind
 from pyplay.planning.record.protecting import check_unprotected
 from pyplay.planning.record.protection import RULE, Protections
 from pyplay.source import inputs
@@ -44,7 +44,7 @@ class LedgerGuard:
     async def check(self, request: RemoteRequest, call: RemoteCall) -> None:
         """Raise ActionRefused if the call would remove a protected resource, or if the ledger cannot be read."""
         connection, _ = await call.remote.route()
-        machine = CONTROLLER if connection.kind == "local" else str.__str__(request.target)
+        machine = machine_behind(connection, request.target)
         if await self._protections(machine):
             refuse_ahead()  # the probe must see what the earlier tasks have done
         rules = request.task.lifecycle

@@ -1,8 +1,8 @@
 """The mode in which workers run a playbook without a plan, and report its resources for the ledger.
 
-The ledger is the database of applied resources. Tasks behave exactly as in a run without a ledger. To keep this cheap,
-a call that the ledger already records takes a fast path. On that path, the host reports the call's resources only if
-the call changes them. All other calls need the module `recording`, which is imported only then.
+Tasks behave exactly as in a run without a ledger. To keep this cheap, a call that the ledger already records takes a
+fast path. On that path, the host reports the call's resources only if the call changes them. All other calls need the
+module `recording`, which is imported only then.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy, may_manage
-from pyplay.planning.record.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, SURVEYS, take_marks
+from pyplay.planning.record.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, STATE_READERS, take_marks
 from pyplay.planning.record.routes import machine_identity_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
@@ -193,10 +193,10 @@ class _RecordedCalls:
         terms = {"recorded": "rehearse" if rehearse else "run", **({"identify": True} if self._identify else {})}
         if rehearse and self._may_repeat:
             return builder.with_parts(module, EXAMINERS + "recorded"), terms
-        survey = SURVEYS + (module.options or {})["resource"]["survey"]
-        parts = EXAMINERS + "examination", survey.rpartition(".")[0], *FOR_CHANGES
+        reader = STATE_READERS + (module.options or {})["resource"]["survey"]
+        parts = EXAMINERS + "examination", reader.rpartition(".")[0], *FOR_CHANGES
         extended = builder.with_parts(module, EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
-        return extended, {**terms, "survey": survey}
+        return extended, {**terms, "survey": reader}
 
 
 _examiner = cache(_RecordedCalls)

@@ -32,11 +32,9 @@ def triggered_replacement(templar: Templar, task: Task, play: Play, host: str, r
     for watch in (each for each in names if each.attribute):
         attributes = {name for event in records.history.events(host, Watch(watch.address)) for name in event.observed}
         if attributes and watch.attribute not in attributes:
-            message, hint = (
-                f"{TRIGGERED_BY} refers to {names[watch]}, which has no such attribute",
-                ", ".join(sorted(attributes)),
-            )
-            raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=f"it has {hint}")
+            message = f"{TRIGGERED_BY} refers to {names[watch]}, which has no such attribute"
+            hint = f"it has {', '.join(sorted(attributes))}"
+            raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=hint)
     fired = [
         (watch._replace(key=event.key or watch.key), event.sure, name)
         for watch, name in names.items()
@@ -59,12 +57,10 @@ def _watches(templar: Templar, task: Task, lineage: Lineage, directory: str) -> 
     watches: dict[Watch, str] = {}
     for reference in (reference_of(each, origin) for each in (value if is_list(value) else [value])):
         named = triggering_tasks(reference, task, lineage.names)
-        for other in (
-            inner for each in named for inner in lineage.with_included(each) if may_manage(inner.resolved_action)
-        ):
-            key = (
-                "" if reference.item is None else loop_key(reference.item, other.role.path if other.role else directory)
-            )
+        included = (inner for each in named for inner in lineage.with_included(each))
+        for other in (each for each in included if may_manage(each.resolved_action)):
+            base = other.role.path if other.role else directory
+            key = "" if reference.item is None else loop_key(reference.item, base)
             attribute = "" if other.resolved_action == DATA else str.__str__(reference.attribute)
             name = other.label if other.name else reference.task
             watches[Watch(other.address, key, attribute)] = f"{attribute}{attribute and ' of '}'{name}'{key}"

@@ -1,8 +1,4 @@
-"""During an apply, find the planned step for each task or loop item that is about to run.
-
-A *step* is a plan's entry for one task or loop item on one host. A task's *address* is a name for it that stays the
-same between runs (see `playbook/addresses.py`).
-"""
+"""During an apply, find the planned step for each task or loop item that is about to run."""
 
 from __future__ import annotations
 

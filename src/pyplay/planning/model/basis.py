@@ -1,10 +1,7 @@
-"""Compare a plan with the ledger, the database of applied resources.
+"""Compare a plan with the ledger.
 
 When a plan is made, this module finds the cause of each change, and notes the versions of the ledger entries involved.
 Before an apply, those versions show whether the plan has become stale.
-
-A *step* is a plan's entry for one task or loop item. A *scope* is the machine or remote service (*endpoint*) that a
-resource belongs to.
 """
 
 from __future__ import annotations
@@ -59,6 +56,10 @@ def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key,
             for call, resource in ((sent, reported) for sent in step.calls for reported in sent.resources):
                 if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope == scope:
                     yield key, host, position, call, resource
+
+
+def _keys(plan: Plan, scope: str, hosts: Collection[str]) -> list[Key]:
+    return [key for key, *_ in _uses(plan, scope, hosts)]
 
 
 def compare_with_ledger(
@@ -135,14 +136,11 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
         by_id = {key.id: entry for key, entry in entries.items()}
         for resource, version in versions.changing.items():
             if (entry := by_id.get(resource)) is not None and entry.version != version:
-                yield f"{entry.shown} has been recorded again" + (
-                    f" (last changed by run {entry.run})" if entry.run else ""
-                )
+                by = f" (last changed by run {entry.run})" if entry.run else ""
+                yield f"{entry.shown} has been recorded again{by}"
             elif entry is None and version:
                 yield f"a {resource.kind} on {scope} is no longer in the ledger"
-        if scope in hosts and versions.digest != _digest(
-            entries, [key for key, *_ in _uses(plan, scope, hosts[scope])]
-        ):
+        if scope in hosts and versions.digest != _digest(entries, _keys(plan, scope, hosts[scope])):
             yield f"resources on {scope} have been recorded again, and --no-refresh would not check them"
 
 
@@ -154,7 +152,7 @@ def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[
         yield "the ledger has been replaced"
     for scope, hosts in hosts_by_scope(plan).items():
         entries, changing = ledger.entries(scope), plan.ledger.versions[scope].changing
-        for key in dict.fromkeys(key for key, *_ in _uses(plan, scope, hosts)):
+        for key in dict.fromkeys(_keys(plan, scope, hosts)):
             entry = entries.get(key)
             if entry is not None and entry.run > run:
                 yield f"{entry.shown} has been changed by run {entry.run}"

@@ -1,7 +1,6 @@
 """A *removal* describes what happens to one recorded resource when tasks stop managing it.
 
-The ledger holds an *entry* for each resource, and in it a *claim* for each task that manages the resource. When a task
-stops managing the resource, its claim *ends*.
+When a task stops managing the resource, its claim *ends*.
 """
 
 from __future__ import annotations
@@ -113,6 +112,16 @@ class Removal:
     def changes(self) -> bool:
         """Whether the removal changes the host, and not only the ledger."""
         return self.fate in (Disposition.REMOVE, Disposition.RESTORE)
+
+    @property
+    def is_implied(self) -> bool:
+        """Whether no task has named the resource."""
+        return all(claim.implied for claim in self.claims)
+
+    @property
+    def is_spared(self) -> bool:
+        """Whether a task of the resource has `destroy: false`."""
+        return any(claim.lifecycle.get("destroy") is False for claim in self.claims)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

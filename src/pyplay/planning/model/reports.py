@@ -1,7 +1,6 @@
-"""Convert the steps of a plan or run into reports for the ledger, the database of applied resources.
+"""Convert the steps of a plan or run into reports for the ledger.
 
-A *step* is one task or loop item on one host. A *report* pairs a resource with a *claim*, the record of the task that
-manages it. A *stack* is the set of claims of one playbook.
+A *report* pairs a resource with a *claim*, the record of the task that manages it.
 """
 
 from __future__ import annotations

@@ -1,11 +1,4 @@
-"""The data of a plan: for each host, the steps that a run would take.
-
-A *step* is one task or loop item on one host. To predict it, the plan runs a *probe*, which is the module call in check
-mode. A step is *settled* if no earlier step can affect what its probe saw. It is *undecided* if it cannot be predicted
-at all, for example because it depends on the output of a command.
-
-The *ledger* is the database of applied resources. `ledger/model.py` explains its terms: entry, claim, scope and stack.
-"""
+"""The data of a plan: for each host, the steps that a run would take."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Assemble a plan from the steps that the workers report.
-
-A *step* is one task or loop item on one host. `model.py` explains the other terms.
-"""
+"""Assemble a plan from the steps that the workers report."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Add the effects of a planned task to the forecasts.
-
-A machine's *forecast* holds the predicted effects of the steps (tasks or loop items) planned so far. Later steps
-consult the forecast, because the machine itself does not show those effects yet.
-"""
+"""Add the effects of a planned task to the forecasts."""
 
 from __future__ import annotations
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import tempfile
 from contextlib import closing, nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.ledger.machines import is_other_machine, known_machines
@@ -58,19 +58,27 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
     # report errors in users' resource declarations before any host is contacted
     own_declarations(project.all_directories)
-    return plan_with_ledger(project, console, partial(_run_planning, project, console, playbooks))
+    check_options(project)
+    request = project.request
+    asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
+    if uses_ledger(project) or asks_for_ledger:
+        return _plan_with_ledger(project, console, playbooks)
+    return _run_planning(project, console, playbooks, None, {})
 
 
 def _run_planning(
     project: Project,
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
-    ledger_tracker: MachineTracker | None,
+    tracker: MachineTracker | None,
     owed: Mapping[str, Any],
     *,
     trace: Trace | None = None,
 ) -> Plan:
-    """Run the playbooks in planning mode. `owed` holds the handlers that earlier applies notified but did not run."""
+    """Run the playbooks in planning mode. `owed` holds the handlers that earlier applies notified but did not run.
+
+    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
+    """
     builder = PlanBuilder()
     planner = Planner(builder, trace)
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(ForecastLog(file.name)) as journal:
@@ -79,14 +87,9 @@ def _run_planning(
             console,
             playbooks,
             project.caller.zygote,
-            mode=partial(
-                plan_mode,
-                file.name,
-                ledger_tracker and ledger_tracker.ledger_view,
-                only_shown=project.request.only_shown,
-            ),
+            mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
             observer=PendingNotifications(planner, owed).as_observer(),
-            observing=ledger_tracker.observing if ledger_tracker else nullcontext,
+            observing=tracker.observing if tracker else nullcontext,
         )
         if code == INTERRUPTED:
             raise KeyboardInterrupt
@@ -101,26 +104,8 @@ def describe(project: Project, plan: Plan, *, brief: bool = False) -> dict[str, 
     return document_of(plan, partial(mask_value, mask=project.secrets.mask), diffs, brief=brief)
 
 
-class RunPlanning(Protocol):
-    """Runs the playbooks in planning mode."""
-
-    def __call__(
-        self, ledger_tracker: MachineTracker | None, owed: Mapping[str, Any], *, trace: Trace | None = None
-    ) -> Plan:
-        """Return the plan.
-
-        `ledger_tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `owed` holds
-        the handlers that earlier applies have left pending.
-        """
-        ...
-
-
-def plan_with_ledger(
-    project: Project,
-    console: Console,
-    run_planning: RunPlanning,
-) -> Plan:
-    """Call `run_planning` to make a plan. If the ledger is enabled, complete the plan from it. No lock is taken.
+def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
+    """Make a plan, and complete it from the ledger. No lock is taken.
 
     The ledger adds:
 
@@ -128,31 +113,20 @@ def plan_with_ledger(
     - the replacements, and the orphans (resources that no task manages any more);
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
     """
-    check_options(project)
     request = project.request
-    if not (
-        uses_ledger(project)
-        or request.prune
-        or request.no_refresh
-        or request.stack
-        or request.workspace
-        or request.replace
-    ):
-        return run_planning(None, {})
     with closing(open_ledger(project)) as ledger:
         stack, owner = stack_of(project), project_of(project)
         check_stack(project, ledger, stack, owner)
         settle_intents(project, ledger)
-        ledger_tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=project.request.no_refresh))
+        tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=project.request.no_refresh))
         requested = requests.requested_keys(ledger, stack, request.replace) if request.replace else {}
-        ledger_tracker.ledger_view.to_replace.update(*requested.values())
+        tracker.ledger_view.to_replace.update(*requested.values())
         if is_new_workspace(ledger):
-            console.write_note(
-                one_line(f"The workspace {ledger.workspace} does not exist yet; an apply creates it.") + "\n"
-            )
+            note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
+            console.write_note(one_line(note) + "\n")
         owed, trace = read_pending(ledger, stack), Trace(project.store)
-        plan = run_planning(ledger_tracker, owed, trace=trace if ledger.scopes(stack) else None)
-        contacted, recorded = ledger_tracker.machines, known_machines(ledger)
+        plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if ledger.scopes(stack) else None)
+        contacted, recorded = tracker.machines, known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)

@@ -2,7 +2,7 @@
 
 The item is *probed*, that is, run in check mode (see `probed_item`). If it depends on a value that is not known until
 the plan is applied, it is left *undecided* instead. To leave an item undecided, the code calls `Unknown.refuse()`,
-which raises an error. The *forecast* holds the predicted effects of the earlier steps.
+which raises an error.
 
 An item has two results:
 

@@ -1,6 +1,5 @@
 """Observe the run that makes a plan, and collect the steps that the workers return.
 
-A step is the plan's entry for one task or loop item on one host. It is *undecided* if its outcome cannot be predicted.
 The planner also tells the workers which tasks the real run may not reach (see `uncertainty`).
 """
 
@@ -40,9 +39,7 @@ class Planner(Observer):
         self._builder, self._trace = builder, trace
         self._uncertainties = Uncertainties()
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
-        self._unknown_inventory = (
-            ""  # set once an undecided task may have changed the inventory; describes what is unknown
-        )
+        self._unknown_inventory = ""  # what is unknown, once an undecided task may have changed the inventory
         self._batch: Batch | None = None  # the latest one
         self._waiting = set[str]()  # the hosts of the latest play whose batch has not begun
         self._ended_plays = 0
@@ -84,11 +81,10 @@ class Planner(Observer):
     def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
         """Leave a task undecided if a keyword needs an unknown value, or if a run may not reach it."""
         unknown = find_causing_unknown(error)
-        uncertainty = (
-            self._uncertainties.at(host, iterator.state(host))
-            if unknown is None
-            else Uncertainty(unknown.reason, unknown.decided_by)
-        )
+        if unknown is not None:
+            uncertainty = Uncertainty(unknown.reason, unknown.decided_by)
+        else:
+            uncertainty = self._uncertainties.at(host, iterator.state(host))
         if uncertainty is not None:
             self._defer(iterator, task, host, uncertainty)
         return uncertainty is not None
@@ -143,9 +139,8 @@ class Planner(Observer):
             if unknown_in(value) is not None:
                 self._builder.add_unknown_variable(task.address, name)
         if result.failed and not steps_of(result):
-            self._builder.add(
-                host, _step(task, Verdict.FAILURE, "" if result.private else str(result.result.get("msg")))
-            )
+            reason = "" if result.private else str(result.result.get("msg"))
+            self._builder.add(host, _step(task, Verdict.FAILURE, reason))
         if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
             iterator.commit(host, self._uncertainties.with_rescues(state))
         uncertainty = _uncertainty_of(result)
@@ -158,9 +153,8 @@ class Planner(Observer):
         """Record whether `handlers` certainly run."""
         uncertainty = None
         if result.result.get(MAY_NOT_CHANGE):
-            uncertainty = _uncertainty_of(result) or Uncertainty(
-                f"whether '{result.name or result.action}' changes something"
-            )
+            reason = f"whether '{result.name or result.action}' changes something"
+            uncertainty = _uncertainty_of(result) or Uncertainty(reason)
         self._uncertainties.notify(result.host, handlers, uncertainty)
 
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:

@@ -62,7 +62,7 @@ class ResultShape:
         states = {"changed": value if changed is None else changed, "failed": value if self.survives else False}
         if self.detached:
             return value.derived(members={**states, "changed": True, "ansible_job_id": value})
-        keys = traits.result_keys(self.task) if self._is_command or not self.survives else ()
+        keys = traits_of(self.task.resolved_action).result_keys if self._is_command or not self.survives else ()
         return value.derived(members={**dict.fromkeys(keys, value), **known, **states})
 
     def after(self, step: Step, args: ModuleOptions, answer: Mapping[str, Any], *, could_run: bool) -> Unknown:

@@ -1,6 +1,6 @@
 """Track, during planning, the tasks that the real run may not reach. An `Uncertainty` is the reason for that.
 
-Planning still visits these tasks. However, workers do not predict their changes, and mark them as *undecided* instead.
+Planning still runs through these tasks. However, workers do not predict their changes, and mark them as *undecided*.
 This applies to:
 
 - the tasks of an include that is itself undecided,

@@ -1,4 +1,4 @@
-"""Work out what identifies a module call in the ledger, the database of applied resources.
+"""Work out what identifies a module call in the ledger.
 
 A call is identified by its machine, its task, its loop item and its *route* (how it connects, and as which user).
 With these, a worker can look up the call's *receipt*, which shows that the ledger already records the call. Most calls
@@ -41,6 +41,11 @@ def may_destroy(args: ModuleOptions) -> bool:
     return state in ABSENT_STATES or (state == "link" and bool(args.get("force")))
 
 
+def machine_behind(connection: ConnectionOptions, target: str) -> str:
+    """Return the name of the machine to which the `connection` of the host `target` leads."""
+    return CONTROLLER if connection.kind == "local" else str.__str__(target)
+
+
 class Claimant:
     """One item, as the ledger knows it. `take_route` sets `route`, and the name of the `machine` that it leads to."""
 
@@ -69,7 +74,7 @@ class Claimant:
         if item.outcome.delegate or not isinstance(scope, VariableScope):  # look-ahead wraps the task's scope
             scope = item.context.variables.templar(item.target, item.play, item.task).scope
         self.route = route_of(item.task, connection, become, scope)
-        self.machine = CONTROLLER if connection.kind == "local" else str.__str__(item.target)
+        self.machine = machine_behind(connection, item.target)
 
     def has_receipt(self, ledger_view: LedgerView, call: RemoteCall) -> bool:
         """Whether the ledger already records this call of the item."""

@@ -82,11 +82,8 @@ class CloudCall:
             if self._table.result and not predicted.result.get("changed"):
                 return predicted
         finding = await self._carry_out(predicted)
-        if (
-            any(each.changes and each.after is not None for each in finding.resources)
-            and self._table.place
-            and (place := await self.place())
-        ):
+        has_made = any(each.changes and each.after is not None for each in finding.resources)
+        if has_made and self._table.place and (place := await self.place()):
             resources = (replace(each, kept={**each.kept, PLACE: place}) for each in finding.resources)
             finding = replace(finding, resources=tuple(resources))
         return replace(finding, machine=finding.machine or predicted.machine)

@@ -15,6 +15,7 @@ from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.diagnostics.model import AD_HOC
 from pyplay.engine.context import Observer
 from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.ledger.documents import MACHINE
 from pyplay.planning.record.direct_mode import ANSWER, DirectCall, DirectMode, as_options
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
@@ -26,10 +27,11 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import TaskResult
     from pyplay.engine.iterator import PlayIterator
     from pyplay.executor.zygote import Zygote
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.playbook.model import Task
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.source.shapes import Variables
+    from pyplay.source.shapes import JsonObject
 
 _GROUP = "visited_by_pyplay"
 
@@ -44,9 +46,9 @@ class DirectCallFailure:
 
 def call_hosts(
     project: Project,
+    ledger: Ledger,
     direct_calls: Mapping[str, DirectCall],
     *,
-    connection_vars: Mapping[str, Mapping[str, Any]] | None = None,
     on_answer: Callable[[str, Any], None] | None = None,
     zygote: Zygote | None = None,
 ) -> dict[str, Any]:
@@ -55,7 +57,7 @@ def call_hosts(
     Results must be picklable. The result of a failed direct call is a `DirectCallFailure`. `--limit` is ignored here,
     so the caller must apply it.
 
-    `connection_vars` holds the variables that are needed to reach hosts outside the inventory. `on_answer` is called
+    Hosts outside the inventory are reached with the variables that `ledger` has for them. `on_answer` is called
     with the host's name and result as each direct call ends.
 
     Raises AuthorError as a run does, and KeyboardInterrupt.
@@ -63,7 +65,7 @@ def call_hosts(
     if not direct_calls:
         return {}
     direct_project, console = _quiet_project(project)
-    names = {_add_host(direct_project, name, (connection_vars or {}).get(name, {})): name for name in direct_calls}
+    names = {_add_host(direct_project, ledger, name): name for name in direct_calls}
     task: dict[str, Any] = {
         "name": "Check or remove resources",
         "ansible.builtin.ping": {},
@@ -99,9 +101,11 @@ def _quiet_project(project: Project) -> tuple[Project, Console]:
     return direct_project, console
 
 
-def _add_host(project: Project, name: str, connection_vars: Variables) -> str:
-    """Put a host into the group that is visited, and return its name in the inventory."""
-    host = project.inventory.get_host(name) or project.inventory.add_host(name, variables=as_options(connection_vars))
+def _add_host(project: Project, ledger: Ledger, name: str) -> str:
+    """Put a host into the group that is called, and return its name in the inventory."""
+    if (host := project.inventory.get_host(name)) is None:
+        recorded: JsonObject = ledger.document(MACHINE, name).body or {}
+        host = project.inventory.add_host(name, variables=as_options(recorded.get("words", {})))
     if not host.implicit:
         project.inventory.join(_GROUP, (host.name,))
     return host.name

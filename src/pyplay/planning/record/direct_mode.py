@@ -7,8 +7,7 @@ and the worker runs the host's function instead of that task.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Protocol, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from pyplay.connection.peer import Peer, host_key_of
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
@@ -30,6 +29,8 @@ from pyplay.tasks.parts import ItemParts, RunAttempts
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
 
 if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Mapping, Sequence
+
     from pyplay.actions.base import Remote
     from pyplay.contract.messages import TaskResult
     from pyplay.ledger.model import Claim, Key
@@ -50,35 +51,7 @@ ANSWER = "answer"
 
 
 RecordedCall: TypeAlias = "tuple[Remote, dict[str, Any]]"
-
-
-class Connect(Protocol):
-    """How direct calls reach their host. `identify` must come before any other use of a route."""
-
-    async def identify(self, route: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return the identity of the machine that `route` leads to (see `ledger.machines`).
-
-        Later calls over `route` raise HostUnreachable if another machine would get them.
-        """
-        ...
-
-    def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
-        """Return a Remote. `route` holds variables such as `ansible_become`, which override those of the inventory."""
-        ...
-
-    def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
-        """Return the Remote and the module arguments for repeating a call.
-
-        `recorded` holds its arguments from the ledger.
-        """
-        ...
-
-    async def act(self, action: Mapping[str, Any], ledger: Ledger) -> str:
-        """Run an action that the ledger stores (see `lifecycle.triggers`). Return its error message, or ""."""
-        ...
-
-
-DirectCall: TypeAlias = Callable[[Connect], Awaitable[Any]]
+DirectCall: TypeAlias = "Callable[[DirectAccess], Awaitable[Any]]"
 
 
 def as_options(variables: Variables) -> dict[str, Any]:
@@ -148,7 +121,11 @@ class _DirectGate(Gate):
 
 
 class DirectAccess:
-    """Implements `Connect` for calls to `machine`. `task` and `host` supply the variables, but not the keywords."""
+    """How direct calls reach `machine`. `task` and `host` supply the variables, but not the keywords.
+
+    A `route` holds variables such as `ansible_become`, which override those of the inventory. `identify` must come
+    before any other use of a route.
+    """
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
         self._context, self._host, self._machine = context, host, machine
@@ -167,7 +144,10 @@ class DirectAccess:
         )
 
     async def identify(self, route: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return the identity of the machine that `route` leads to. Nothing from the ledger is sent for this."""
+        """Return the identity of the machine that `route` leads to. Nothing from the ledger is sent for this.
+
+        Later calls over `route` raise HostUnreachable if another machine would get them.
+        """
         if dumps(route) not in self._identified:
             remote = self._remote(self._task, route, None, check_mode=True)
             finding = await examine(remote, *observing_call(()), Terms(identify=True))
@@ -179,7 +159,7 @@ class DirectAccess:
         return self._remote(self._task, route, self._identified[dumps(route)][0], check_mode=check_mode)
 
     def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
-        """Return the Remote and the module arguments that repeat a recorded call."""
+        """Return the Remote and the module arguments that repeat a call with the `recorded` arguments."""
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
         return self._remote(task, route, self._identified[dumps(route)][0], check_mode=check_mode), args

@@ -1,7 +1,4 @@
-"""Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`.
-
-The docstring of this package explains entries, scopes, claims, stacks and intents.
-"""
+"""Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`."""
 
 from __future__ import annotations
 
@@ -12,12 +9,15 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import scope_lock
-from pyplay.ledger.model import Transaction
-from pyplay.planning.record.opening import locks_of
+from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
+from pyplay.ledger.moves import move_of
+from pyplay.ledger.store import dump
+from pyplay.ledger.store.moved import MovedLedger
+from pyplay.planning.record.opening import locks_of, record_key
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -62,7 +62,7 @@ def check_each_matches(entries: Sequence[LedgerEntry], patterns: Sequence[str]) 
             raise LedgerError.of("no-entry", f"'{pattern}' is not in the ledger", help=hint)
 
 
-def edit(
+def _edit(
     project: Project,
     ledger: Ledger,
     patterns: Sequence[str],
@@ -77,6 +77,53 @@ def edit(
         check_each_matches(entries, patterns)
         ledger.write(Transaction(put=[new for entry in entries if (new := change(entry)) != entry], durable=True))
     return entries
+
+
+def own(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[LedgerEntry]:
+    """Treat the resources that `patterns` select as created by pyplay, and return their entries."""
+
+    def owned(entry: LedgerEntry) -> LedgerEntry:
+        is_owned = entry.ownership is Ownership.OWNED
+        return entry if is_owned else replace(entry, ownership=Ownership.OWNED, original=None, kept="")
+
+    return _edit(project, ledger, patterns, "own", owned)
+
+
+def untaint(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[LedgerEntry]:
+    """Clear the taint of the entries that `patterns` select, and return them."""
+    return _edit(project, ledger, patterns, "untaint", lambda entry: replace(entry, tainted=False))
+
+
+def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
+    """Rename `old` to `new`; see `ledger.moves`. Raises AuthorError."""
+    moved = MovedLedger(ledger, [move_of(old, new)])
+    with locks_of(project, ledger, "ledger mv") as locks:
+        locks.take([WORKSPACE] if ledger.lineage() else ())
+        if not moved.make_moves():
+            hint = "run `pyplay ledger show '*'` to see the names"
+            raise LedgerError.of("no-entry", f"'{old}' is not in the ledger", help=hint)
+
+
+def check_exists(ledger: Ledger) -> None:
+    """Raise LedgerError if the workspace has never been written to."""
+    if not ledger.lineage():
+        message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
+        raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
+
+
+def adopt_key(project: Project, ledger: Ledger) -> None:
+    """Make the user's key that of the workspace. Raises LedgerError."""
+    check_exists(ledger)
+    with locks_of(project, ledger, "ledger adopt-key") as locks:
+        locks.take([WORKSPACE])
+        record_key(ledger)
+
+
+def push(project: Project, ledger: Ledger, lines: Iterable[bytes], *, force: bool) -> None:
+    """Lock the workspace, and replace it with a dump. Raises LedgerError."""
+    with locks_of(project, ledger, "ledger push") as locks:
+        locks.take([WORKSPACE])
+        dump.push(ledger, lines, force=force)
 
 
 def rebind(project: Project, ledger: Ledger, hosts: Sequence[str]) -> None:

@@ -1,8 +1,5 @@
 """Call a module so that it also reports its resources, and makes only the changes that a plan approved.
 
-A *resource* is something that the module manages, such as a file or package. A *survey* is the host-side code that
-reads the state of one kind of resource. A *probe* is a call in check mode that is made for a plan.
-
 `examine` adds the reporting code from `remote.module_utils.examining` to the module, and sends `Terms` as instructions
 for that code. It then validates the host's report and returns it as a `Finding`. Plans, applies and runs with a ledger
 all call modules this way.
@@ -22,7 +19,7 @@ from pyplay.planning.record.protocol import (
     FOR_CHANGES,
     OBSERVE,
     RESOURCES,
-    SURVEYS,
+    STATE_READERS,
     UNSURE,
     Check,
     Finding,
@@ -139,13 +136,13 @@ class _Examiner:
         self.expect(module)
         if not module.builtin:
             return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
-        survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
+        reader = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
         if self._builtin == JOB_STATUS and self._terms.identify:
             return builder.with_parts(module, EXAMINERS + "recorded"), {"recorded": "job", "identify": True}
-        if survey is None:
+        if reader is None:
             return module, None
-        sent = self._serialized_terms() | {"survey": SURVEYS + survey, "observe": self._args.get(OBSERVE)}
-        parts = EXAMINERS + "examination", SURVEYS + survey.partition(".")[0]
+        sent = self._serialized_terms() | {"survey": STATE_READERS + reader, "observe": self._args.get(OBSERVE)}
+        parts = EXAMINERS + "examination", STATE_READERS + reader.partition(".")[0]
         return builder.with_parts(module, *parts, *(() if self._terms.is_probe else FOR_CHANGES)), sent
 
     def expect(self, module: BuiltModule) -> None:
@@ -190,9 +187,8 @@ class _Examiner:
         """Extract the report from `result`, which `remote` has just returned. An invalid report fails the call."""
         contradicted = bool(result.pop(CONTRADICTED, False))
         report = result.pop(RESOURCES, [])
-        is_as_approved = (
-            report == AS_APPROVED and self._terms.brief and not (result.get("changed") or result.get("failed"))
-        )
+        is_unchanged = not (result.get("changed") or result.get("failed"))
+        is_as_approved = report == AS_APPROVED and self._terms.brief and is_unchanged
         approved = self._terms.approved if is_as_approved else None  # the plan has validated its resources
         try:
             resources = approved.resources if approved else self._validate(resources_of(report), result)

@@ -1,11 +1,12 @@
 """`pyplay ledger import`: record resources that already exist on the hosts.
 
 The command first makes a plan, which reveals the resources that the playbooks manage. The plan's *basis* names the
-stack, project and machines that the plan was made for. The docstring of this package explains stacks and claims.
+stack, project and machines that the plan was made for.
 """
 
 from __future__ import annotations
 
+from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import machines
@@ -18,6 +19,7 @@ from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.reports import planned_reports
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.editing import check_each_matches, matches
+from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.planning.record.sources import sources_digest
 from pyplay.planning.render.plan_text import pluralize
@@ -32,17 +34,25 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-def import_existing(
-    project: Project, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
+def record_existing(
+    project: Project, plan: Plan, locks: Locks | None, *, patterns: Sequence[str], own: bool
 ) -> list[LedgerEntry]:
-    """Record the existing resources of `plan` in the ledger, and return their entries.
+    """Record the existing resources of `plan` in the ledger, and return their entries. Raises AuthorError.
 
     Resources that the plan's stack already claims are skipped, and so are those that `patterns` exclude. With `own`,
     they count as created by pyplay.
     """
-    matching = [
-        report for report in _existing_resources(ledger, plan, basis) if matches(LedgerEntry(key=report.key), patterns)
-    ]
+    with closing(open_ledger(project)) as ledger:
+        if plan.ledger is None or locks is None:
+            return []
+        return _record(project, ledger, plan, plan.ledger, locks, patterns=patterns, own=own)
+
+
+def _record(
+    project: Project, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
+) -> list[LedgerEntry]:
+    existing = _existing_resources(ledger, plan, basis)
+    matching = [report for report in existing if matches(LedgerEntry(key=report.key), patterns)]
     check_each_matches([LedgerEntry(key=report.key) for report in matching], patterns)
     scopes = {report.key.scope for report in matching}
     locks.take(set(map(scope_lock, scopes)))
@@ -78,11 +88,10 @@ def skipped_note(plan: Plan) -> str:
 def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Report]:
     sources = sources_digest(basis.sources or ())
     for name, host in planned_hosts(plan):
-        for report in (
-            each for step in host.steps for each in planned_reports(basis, name, step, ledger.codec, sources)
-        ):
-            if report.resource.before is not None and report.claim.present and not report.claim.implied:
-                yield report
+        for step in host.steps:
+            for report in planned_reports(basis, name, step, ledger.codec, sources):
+                if report.resource.before is not None and report.claim.present and not report.claim.implied:
+                    yield report
 
 
 def _as_unchanged(report: Report) -> Report:

@@ -1,7 +1,5 @@
 """Write the resources that tasks report to the ledger while the run is in progress. This runs in the controller.
 
-The ledger is the database of applied resources. A *claim* in the ledger says that one task manages a resource.
-
 Workers attach their reports to task results (see `planning.record.ledger_view`). The reports are collected here
 and written in batches, at the latest before the next task is sent.
 """

@@ -1,13 +1,7 @@
-"""A worker's view of the ledger, the database of the resources that pyplay has applied.
+"""A worker's view of the ledger.
 
 The controller writes the ledger (see `planning.record.ledger_recorder`). Workers read it, so that they report only what
 it does not hold yet.
-
-- An *entry* is one recorded resource. It is *tainted* if its last change failed.
-- A *claim* links an entry to a task that manages the resource.
-- A *stack* groups all claims of one playbook.
-- A *scope* is the machine or endpoint that a resource belongs to.
-- A *receipt* is the digest of a module call whose resources are recorded.
 """
 
 from __future__ import annotations
@@ -194,9 +188,8 @@ class LedgerView:
         """Whether `step` changes nothing, and the ledger already holds everything that it reports."""
         if (step.scope or host) in self._replaced or any(resource.changes for resource in step.resources):
             return False
-        for report in reports.reports_of(
-            self.stack, host, step, self.ledger.codec, sources=self.sources, with_blobs=False
-        ):
+        codec = self.ledger.codec
+        for report in reports.reports_of(self.stack, host, step, codec, sources=self.sources, with_blobs=False):
             key = hash(report.key)
             fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
             if _fingerprint(report.claim, report.resource.after) not in fingerprints:
@@ -270,17 +263,8 @@ def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
     state = None if attributes is None else [attributes.get(name) for name in claim.watched]
     fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
     rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
-    return hash(
-        (
-            claim.claimant,
-            claim.receipt,
-            claim.title,
-            claim.notify,
-            claim.sources,
-            fields,
-            dumps([state, claim.route, rules]),
-        )
-    )
+    labels = claim.receipt, claim.title, claim.notify, claim.sources
+    return hash((claim.claimant, labels, fields, dumps([state, claim.route, rules])))
 
 
 def _unchanged_resource(entry: LedgerEntry) -> Resource:

@@ -1,7 +1,4 @@
-"""Derive a command's ledger, stack and locks from its settings and options.
-
-A *workspace* is an independent namespace in the ledger. A *stack* groups the resources that one playbook manages.
-"""
+"""Derive a command's ledger, stack and locks from its settings and options."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Keep the pending handlers of applies (see `resume.pending_handlers`) in the ledger.
-
-The ledger stores them for each *stack*, which is its name for one playbook.
-"""
+"""Keep the pending handlers of applies (see `resume.pending_handlers`) in the ledger."""
 
 from __future__ import annotations
 

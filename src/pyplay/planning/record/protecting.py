@@ -9,7 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionRefused
-from pyplay.ledger.model import CONTROLLER, Key
+from pyplay.ledger.model import Key
+from pyplay.planning.record.claiming import machine_behind
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.protection import destruction_of
 from pyplay.playbook.action_table import traits_of
@@ -36,7 +37,7 @@ async def check_unprotected(
     `protections` returns those of a scope, and `request` is that of the probe.
     """
     task, (connection, _) = request.task, await call.remote.route()
-    machine = CONTROLLER if connection.kind == "local" else str.__str__(request.target)
+    machine = machine_behind(connection, request.target)
     # A built-in module changes only resources on `machine` itself. If none of those is protected, the call is safe.
     if traits_of(task.resolved_action).name and not await protections(machine):
         return

@@ -1,7 +1,7 @@
 """Enforce the lifecycle rule `prevent_destroy`.
 
 The rule is stored in the ledger, the database of applied resources. It therefore still applies after its task has been
-deleted from the playbook. A *stack* is one playbook's share of the ledger.
+deleted from the playbook.
 """
 
 from __future__ import annotations
@@ -118,8 +118,7 @@ def check_removals(
     protections = Protections(entries, {}, "")
     verbs = {Disposition.REMOVE: "remove", Disposition.RESTORE: "revert", Disposition.FORGET: "forget"}
     for removal in removals:
-        spared = any(claim.lifecycle.get("destroy") is False for claim in removal.claims)
-        if removal.fate in verbs and not spared and not removal.revoked:
+        if removal.fate in verbs and not removal.is_spared and not removal.revoked:
             whole = removal.fate is Disposition.REMOVE and removal.rule.data
             yield from protections.against(removal.key, f"{command} would {verbs[removal.fate]}", whole=whole)
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
 
 EXAMINERS = "pyplay.remote.module_utils.examining."
-SURVEYS = "pyplay.remote.module_utils.resources."
+STATE_READERS = "pyplay.remote.module_utils.resources."
 
 FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
 """The parts that `examination` imports only when the call is about to change something."""

@@ -1,7 +1,4 @@
-"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`.
-
-A run is recorded under a *stack*, which groups the resources that one playbook manages.
-"""
+"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Record what a task does while it runs. Plans, applies and runs with a ledger all use these recorders.
 
 Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls of
-one loop item are then summarized as a `Step`, which is returned with the task's result. The *ledger* is the database in
-which those resources are recorded.
+one loop item are then summarized as a `Step`, which is returned with the task's result.
 """
 
 from __future__ import annotations

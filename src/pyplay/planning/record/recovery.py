@@ -1,7 +1,6 @@
 """Recover from an interrupted apply, by checking on the hosts which of its intended changes were made.
 
 An apply records each change as an *intent* before it makes the change. The intent is *open* until the outcome is known.
-A *survey* reads the current state of the resources. The docstring of this package explains the other terms.
 """
 
 from __future__ import annotations
@@ -9,11 +8,11 @@ from __future__ import annotations
 import asyncio
 from collections import defaultdict
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
 from pyplay.planning.record.direct_calls import call_hosts
 from pyplay.planning.record.pending_handlers import add_pending, notifications
@@ -23,19 +22,19 @@ if TYPE_CHECKING:
     from collections.abc import Collection
 
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import Connect, DirectCall
+    from pyplay.planning.record.direct_mode import DirectAccess, DirectCall
     from pyplay.run.project import Project
 
 _SECONDS_OUTSIDE_INVENTORY = 60
 
 
-async def _briefly(survey: StateReader, connect: Connect) -> MachineState:
-    """Survey a machine that is not in the inventory. If it takes long, give up, so that it cannot hold up every run."""
+async def _briefly(reader: StateReader, connect: DirectAccess) -> MachineState:
+    """Read a machine that is not in the inventory. If it takes long, give up, so that it cannot hold up every run."""
     try:
         async with asyncio.timeout(_SECONDS_OUTSIDE_INVENTORY):
-            return await survey(connect)
+            return await reader(connect)
     except TimeoutError:
-        raise HostUnreachable(survey.machine, survey.machine, "no answer") from None
+        raise HostUnreachable(reader.machine, reader.machine, "no answer") from None
 
 
 def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str | None = None) -> None:
@@ -53,13 +52,11 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
             claim = intent.entry.claims[0]
             if claim.stack == stack or not selected_hosts.isdisjoint((claim.host, claim.machine, document.name)):
                 runs[claim.machine][document.name].add(intent.entry.run)
-    machine_records: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
     direct_calls: dict[str, DirectCall] = {}
     for machine, scopes in runs.items():
-        survey = StateReader(ledger, machine, list(scopes), of_intents=True)
-        direct_calls[machine] = survey if project.inventory.get_host(machine) else partial(_briefly, survey)
-    connection_vars = {machine: body.get("words", {}) for machine, body in machine_records.items()}
-    for machine, answer in call_hosts(project, direct_calls, connection_vars=connection_vars).items():
+        reader = StateReader(ledger, machine, list(scopes), of_intents=True)
+        direct_calls[machine] = reader if project.inventory.get_host(machine) else partial(_briefly, reader)
+    for machine, answer in call_hosts(project, ledger, direct_calls).items():
         for scope, names in runs[machine].items():
             if isinstance(answer, MachineState):
                 for claim in intents.notifying_claims(ledger, scope, answer.observed, names):

@@ -76,11 +76,9 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
         "ansible_ssh_extra_args": connection.ssh_extra_args,
     }
     variables = _without_empty(variables)
-    return (
-        variables
-        if variables == stored
-        else {name: value for name, value in variables.items() if not secrecy.holds_secret(value, secrets)}
-    )
+    if variables == stored:
+        return variables
+    return {name: value for name, value in variables.items() if not secrecy.holds_secret(value, secrets)}
 
 
 def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:

@@ -1,14 +1,12 @@
-"""A worker's cache of the ledger entries that lifecycle rules need.
-
-The ledger is the database of applied resources, and has one *entry* per resource. A *scope* is the machine or endpoint
-that a resource belongs to. A resource is *tainted* if its last change failed.
-"""
+"""A worker's cache of the ledger entries that lifecycle rules need."""
 
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.claims import by_claimant
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.record.protection import RULE, Protections
 from pyplay.planning.record.trigger_history import History
@@ -35,7 +33,7 @@ class Records:
         self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, the tasks that have started
         self._lineages: dict[int, Lineage] = {}
         self._claimed: dict[str, dict[tuple[str, ...], list[LedgerEntry]]] = {}
-        self._tainted_or_protected: dict[str, Mapping[Key, LedgerEntry]] = {}
+        self._tainted_or_protected_in = cache(ledger.tainted_or_protected)
         self._protections: dict[str, Protections] = {}
         self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, LedgerEntry]] = {}
@@ -74,11 +72,7 @@ class Records:
         `key` selects the loop item.
         """
         if scope not in self._claimed:
-            self._claimed[scope] = {}
-            for entry in self.entries(scope).values():
-                for claim in entry.claims if entry.attributes is not None else ():
-                    if claim.present and not claim.implied:
-                        self._claimed[scope].setdefault(claim.claimant, []).append(entry)
+            self._claimed[scope] = by_claimant(self.entries(scope).values())
         return self._claimed[scope].get((self._stack, host, address, key or ""), [])
 
     def lineage(self, play: Play) -> Lineage:
@@ -89,8 +83,3 @@ class Records:
             self._lineages[play.id] = lineage.Lineage(play)
         self._lineages[play.id].add(self.tasks.pop(play.id, ()))
         return self._lineages[play.id]
-
-    def _tainted_or_protected_in(self, scope: str) -> Mapping[Key, LedgerEntry]:
-        if scope not in self._tainted_or_protected:
-            self._tainted_or_protected[scope] = self._ledger.tainted_or_protected(scope)
-        return self._tainted_or_protected[scope]

@@ -1,7 +1,7 @@
 """Decide which arguments and resource attributes the ledger must encrypt.
 
-The ledger is the database of applied resources. A run cannot know all its secrets, because a password may come from a
-lookup, the environment or another task's result. Arguments are therefore encrypted by default, with two exceptions:
+A run cannot know all its secrets, because a password may come from a lookup, the environment or another task's result.
+Arguments are therefore encrypted by default, with two exceptions:
 
 - literals in the task
 - options that merely name or describe the resource, such as `path` and `mode`

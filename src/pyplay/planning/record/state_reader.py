@@ -1,10 +1,6 @@
 """Read the current state of the resources that the ledger records, without a playbook and without changing them.
 
-This is called a *survey*. It is used to detect drift, and to find out what an interrupted apply did. A `StateReader`
-runs in a worker as a *visit*, a series of module calls without a playbook (see `direct_calls`).
-
-Each ledger *entry* is one resource. Each of its *claims* links it to a task that manages it. A *stack* groups the
-claims of one playbook, and a *scope* is the machine or endpoint that a resource belongs to.
+This detects drift, and finds out what an interrupted apply did. A `StateReader` is a direct call (see `direct_calls`).
 """
 
 from __future__ import annotations
@@ -37,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import Connect
+    from pyplay.planning.record.direct_mode import DirectAccess
     from pyplay.source.shapes import ModuleOptions
 
     _Probes = dict[tuple[str, str], Mapping[ResourceId, Resource] | str]  # the outcomes of repeated calls
@@ -50,16 +46,16 @@ _OTHER_MACHINE = "another machine has reported it"
 
 @dataclass(slots=True)
 class MachineState:
-    """The result of a survey.
+    """What a `StateReader` has found.
 
     Attributes:
-        machine: The machine that was surveyed.
+        machine: The machine that was read.
         is_replaced: Whether the machine that answered has not proved to be the recorded one.
         observed: The attributes of each resource that could be read, or None if it does not exist.
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
-        versions: The version of each ledger entry at the time of the survey.
+        versions: The version of each ledger entry when it was read.
     """
 
     machine: str
@@ -91,7 +87,7 @@ class StateReader:
     hosts: Collection[str] | None = None
     of_intents: bool = False
 
-    async def __call__(self, connect: Connect) -> MachineState:
+    async def __call__(self, connect: DirectAccess) -> MachineState:
         """Read the resources with one call per become user.
 
         If a resource cannot be read that way, or its attributes do not show all that a task manages, the recorded call
@@ -130,9 +126,8 @@ class StateReader:
         ledger = self.ledger
         for scope in self.scopes:
             if self.of_intents:
-                pairs = [
-                    (each.entry, each.entry.claims[0]) for each in intents.read(ledger, ledger.document(INTENT, scope))
-                ]
+                announced = intents.read(ledger, ledger.document(INTENT, scope))
+                pairs = [(each.entry, each.entry.claims[0]) for each in announced]
                 # If root has an intent for a resource, no other user is asked about it.
                 of_root = {entry.key for entry, claim in pairs if not claim.limited_user}
                 pairs = [(entry, claim) for entry, claim in pairs if not (claim.limited_user and entry.key in of_root)]
@@ -153,7 +148,7 @@ class StateReader:
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
     async def _observe(
-        self, connect: Connect, claims: Mapping[Key, Claim], probes: _Probes, answer: MachineState
+        self, connect: DirectAccess, claims: Mapping[Key, Claim], probes: _Probes, answer: MachineState
     ) -> None:
         route = next(iter(claims.values())).route
         seen, known = await connect.identify(route), self.ledger.document(MACHINE, self.machine).body
@@ -170,7 +165,7 @@ class StateReader:
                     del answer.observed[key]
                     answer.unprobed[key] = "it was made in another account or region"
 
-    async def _was_made_elsewhere(self, connect: Connect, key: Key, claim: Claim) -> bool:
+    async def _was_made_elsewhere(self, connect: DirectAccess, key: Key, claim: Claim) -> bool:
         """Whether the call of `claim` now leads to another part of its cloud than when it made the resource."""
         entry, args = self.ledger.find([key]).get(key), self.ledger.arguments(claim.arguments)
         if entry is None or args is None or IDS not in args:
@@ -179,7 +174,9 @@ class StateReader:
         remote, args = connect.again(claim.route, args, check_mode=True)
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 
-    async def _repeat_calls(self, connect: Connect, entry: LedgerEntry, probes: _Probes, answer: MachineState) -> None:
+    async def _repeat_calls(
+        self, connect: DirectAccess, entry: LedgerEntry, probes: _Probes, answer: MachineState
+    ) -> None:
         """Look for what the tasks of `entry` would repair although its attributes are as they were applied."""
         key, deciding = entry.key, deciding_claim(entry, None)
         if deciding is None or key not in answer.observed or key in answer.unmet:
@@ -218,20 +215,21 @@ class StateReader:
             if isinstance(probe := await self._probe_once(connect, claim, probes), str):
                 answer.unprobed[key] = probe
             elif repair := _repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding):
-                if (
-                    ignored or args.get("state") == "touch" or "now" in args.values()
-                ):  # the call may report a change that needs no repair
+                # Such a call may report a change that needs no repair.
+                if ignored or args.get("state") == "touch" or "now" in args.values():
                     answer.unprobed[key] = _ONLY_A_PLAN
                 else:
                     answer.unmet[key] = repair
 
-    async def _probe_once(self, connect: Connect, claim: Claim, probes: _Probes) -> Mapping[ResourceId, Resource] | str:
+    async def _probe_once(
+        self, connect: DirectAccess, claim: Claim, probes: _Probes
+    ) -> Mapping[ResourceId, Resource] | str:
         call = claim.module, claim.arguments
         if call not in probes:
             probes[call] = await self._probe(connect, claim)
         return probes[call]
 
-    async def _probe(self, connect: Connect, claim: Claim) -> Mapping[ResourceId, Resource] | str:
+    async def _probe(self, connect: DirectAccess, claim: Claim) -> Mapping[ResourceId, Resource] | str:
         """Repeat the call of `claim` in check mode.
 
         Return its resources, or a string that says why that is impossible.

@@ -87,11 +87,6 @@ def _is_temporary_path(value: Any) -> bool:
     return first == TEMPORARY_PATH and not any(part == ".." or AFTER_APPLY in part for part in rest)
 
 
-def result_keys(task: Task) -> tuple[str, ...]:
-    """Return the keys that the result of `task` certainly has if it runs."""
-    return traits_of(task.resolved_action).result_keys
-
-
 def fact_names(task: Task, args: ModuleOptions) -> tuple[str, ...]:
     """Return the facts that `task` sets, as far as that is known without running it."""
     row, database = traits_of(task.resolved_action), args.get("database")

@@ -1,6 +1,6 @@
 """Remember which resources each task has changed, to decide whether a `replace_triggered_by` fires.
 
-A *watch* is one entry of `replace_triggered_by`. A *step* is one task or loop item on one host.
+A *watch* is one entry of `replace_triggered_by`.
 """
 
 from __future__ import annotations

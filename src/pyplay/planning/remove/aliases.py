@@ -56,9 +56,7 @@ def keep_shared(
 
 def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Demand]:
     for host, planned in planned_hosts(plan) if plan else ():
-        for step, resource in (
-            (host_step, reported) for host_step in planned.steps for reported in host_step.resources
-        ):
+        for step, resource in ((own, each) for own in planned.steps for each in own.resources):
             if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope in names:
                 yield key, resource.needs, "a task"
 

@@ -123,11 +123,8 @@ class ModuleUndo:
             return RemovalAnswer(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = failure(probe.result)
-            return (
-                RemovalAnswer(Status.LEFT, f"cannot be undone: {failed.reason}")
-                if removal.former and removal.rule.roll_back
-                else failed
-            )
+            is_roll_back = removal.former and removal.rule.roll_back
+            return RemovalAnswer(Status.LEFT, f"cannot be undone: {failed.reason}") if is_roll_back else failed
         if not probe.result.get("changed"):
             return RemovalAnswer(Status.GONE)
         others = [resource for resource in probe.resources if _is_affected(resource) and resource.id not in leaving]
@@ -145,12 +142,8 @@ class ModuleUndo:
         If the group is meant to be removed, too, a separate removal does that.
         """
         for resource in resources:
-            if (
-                resource.implied
-                and resource.id.kind == "group"
-                and resource.change is Change.REMOVE
-                and resource.before
-            ):
+            is_removed_group = resource.id.kind == "group" and resource.change is Change.REMOVE
+            if is_removed_group and resource.implied and resource.before:
                 args = {"name": resource.id.identity, "gid": resource.before.get("gid")}
                 return await remote.module("ansible.builtin.group", args, check_mode=False)
         return {}

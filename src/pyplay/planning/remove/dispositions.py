@@ -1,7 +1,6 @@
 """Decide what happens to the resources of one machine or remote service (a *scope*) when claims on them end.
 
-A *claim* is the ledger's record that a task manages a resource, and a *stack* is the set of claims of one playbook. A
-resource is removed only if no other claim on it remains, and no remaining resource depends on it.
+A resource is removed only if no other claim on it remains, and no remaining resource depends on it.
 
 An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
 lists the named resources that it came with. It stays for as long as one of them stays.
@@ -28,7 +27,7 @@ if TYPE_CHECKING:
 
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
-_FUTURE_RUN = "~"  # sorts after the name of any run
+FUTURE_RUN = "~"  # sorts after the name of any run
 _UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 MAY_HAVE_EXISTED = "cannot be undone: it may have existed before pyplay changed it"
@@ -117,7 +116,7 @@ def _reason_to_forget(removal: Removal) -> str:
     owned = entry.ownership is Ownership.OWNED
     restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     reasons = {
-        "its task has `destroy: false`": _has_destroy_false(removal),
+        "its task has `destroy: false`": removal.is_spared,
         "pyplay found it like this": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(item.implied and not item.along for item in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
@@ -127,10 +126,6 @@ def _reason_to_forget(removal: Removal) -> str:
     return next((reason for reason, applies in reasons.items() if applies), "")
 
 
-def _has_destroy_false(removal: Removal) -> bool:
-    return any(claim.lifecycle.get("destroy") is False for claim in removal.claims)
-
-
 def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
     """Return `removals`, adjusted for the resources that are forgotten (dropped from the ledger but left on the host).
 
@@ -138,7 +133,7 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
     any forgotten resource.
     """
     result = dict(removals)
-    pending = [item for item in removals.values() if _has_destroy_false(item)]
+    pending = [item for item in removals.values() if item.is_spared]
     while pending:
         user = pending.pop().entry
         for name in needs_of(user.key.id, user.needs):
@@ -302,9 +297,8 @@ class _ScopeDecider:
     def protect_neighbours(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
         kind, identity = removal.key.id
-        if removal.fate is Disposition.REMOVE and (
-            kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)
-        ):
+        may_provide_service = kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)
+        if removal.fate is Disposition.REMOVE and may_provide_service:
             removal = replace(removal, neighbours=self._services)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
@@ -312,9 +306,8 @@ class _ScopeDecider:
         if file in self._wanted.whole:
             return replace(removal, fate=Disposition.FORGET, reason="another task writes the whole file")
         if self._relied_on.get(file, "") > removal.entry.run:
-            return replace(
-                removal, fate=Disposition.FORGET, reason="a newer task edits this file, and may rely on these lines"
-            )
+            reason = "a newer task edits this file, and may rely on these lines"
+            return replace(removal, fate=Disposition.FORGET, reason=reason)
         return replace(removal, neighbours=self._parts.get(file, NO_NEIGHBOURS))
 
     def _relies_on_runs_before(self, part: ResourceId) -> str:
@@ -325,9 +318,9 @@ class _ScopeDecider:
         if not part.identity.partition("#")[2].startswith("edit:"):
             return ""
         if (entry := self._entries.get(part)) is None:
-            return _FUTURE_RUN
+            return FUTURE_RUN
         is_observed = entry.ownership is Ownership.OBSERVED
-        return min((item.run for item in entry.claims), default=_FUTURE_RUN) if is_observed else ""
+        return min((item.run for item in entry.claims), default=FUTURE_RUN) if is_observed else ""
 
 
 def _file_of(part: ResourceId) -> str:

@@ -1,7 +1,6 @@
 """The rule that decides whether a claim has ended. A claim ends only for a positive reason; otherwise it stays.
 
-A *claim* is the ledger's record that a task manages a resource. `orphans` gathers the evidence about each claim that
-a plan does not renew.
+`orphans` gathers the evidence about each claim that a plan does not renew.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Find the *open* tasks of a plan: those that may still want more than their steps show.
 
 A task is closed on a host only if it was evaluated there to the end, from the user's complete wishes (see `wishes`).
-Every other task has a *gap*, a phrase that says what is missing. A *step* is a plan's entry for a task or loop item,
-and an *address* identifies a task across runs.
+Every other task has a *gap*, a phrase that says what is missing.
 """
 
 from __future__ import annotations

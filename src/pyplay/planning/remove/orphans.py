@@ -1,8 +1,4 @@
-"""Gather the evidence about the claims that a plan does not renew. `evidence.judge` decides which of them have ended.
-
-A *claim* is the ledger's record that a task manages a resource, and a *stack* is the set of claims of one playbook. A
-*step* is a plan's entry for one task or loop item. An *address* identifies a task across runs.
-"""
+"""Gather the evidence about the claims that a plan does not renew. `evidence.judge` decides which have ended."""
 
 from __future__ import annotations
 
@@ -14,7 +10,7 @@ from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.steps import HostPlan, Plan, Step
 from pyplay.planning.record.protection import RULE
 from pyplay.planning.record.sources import missing_sources
-from pyplay.planning.remove.dispositions import PlannedResources
+from pyplay.planning.remove.dispositions import FUTURE_RUN, PlannedResources
 from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.uses import Uses
 from pyplay.playbook.action_table import traits_of
@@ -39,7 +35,6 @@ if TYPE_CHECKING:
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
 _MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
 _Suspect = tuple[bool, str, str]  # whether it may be another task than the claim's, its name, and its gap
-_FUTURE_RUN = "~"  # sorts after the name of any run
 _MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
 
 
@@ -184,11 +179,8 @@ class ScopeView:
             return None
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
-        if (
-            claim.lifecycle.get(RULE)
-            and name not in self._with_protect_rule
-            and self._is_managed_elsewhere(entry, claim)
-        ):
+        has_lost_rule = claim.lifecycle.get(RULE) and name not in self._with_protect_rule
+        if has_lost_rule and self._is_managed_elsewhere(entry, claim):
             return None  # `prevent_destroy` stays in force after its task is deleted
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:
             return Judgement(has_ended=True, reason="")
@@ -281,7 +273,7 @@ class ScopeView:
             suspects.by_ending["/" + subject.lstrip("/")].add(suspect)
         renumbered = _DUPLICATE_SUFFIX.sub("", step_address) == _DUPLICATE_SUFFIX.sub("", address)
         # A task that already had claims when this one was made is another task.
-        is_newer = self._first_runs.get((claim.host, step_address), _FUTURE_RUN) > claim.run
+        is_newer = self._first_runs.get((claim.host, step_address), FUTURE_RUN) > claim.run
         if renumbered or (is_newer and not step.handler):
             suspects.add_word(subject.rpartition("/")[2].partition("=")[0] if isinstance(subject, str) else "", suspect)
 

@@ -1,7 +1,4 @@
-"""Update a plan and the ledger with the outcomes that hosts report for removals.
-
-The ledger holds an *entry* for each resource, and in it a *claim* for each task that manages the resource.
-"""
+"""Update a plan and the ledger with the outcomes that hosts report for removals."""
 
 from __future__ import annotations
 

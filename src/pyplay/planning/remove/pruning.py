@@ -1,7 +1,6 @@
 """Find the orphans of a plan, and remove them after the tasks of its apply have run.
 
-An *orphan* is a resource in the ledger that no task of the playbook manages any more. Every plan lists its orphans, but
-they are removed only with `--prune`. The docstring of this package explains the other terms.
+Every plan lists its orphans, but they are removed only with `--prune`.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ from pyplay.planning.remove.memberships import is_still_revoked, with_revocation
 from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
 from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.orphans import PlanCoverage, ScopeView
-from pyplay.planning.remove.remover import Remover, group_removals
+from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
@@ -94,17 +93,12 @@ def _probe_removals(
     `replaced` holds the removals that replacements need, and their resources are dropped from the orphans. The orphans
     are probed only with `--prune`.
     """
-    replaced_keys = {removal.key for removal in replaced}
-    others = tuple(
-        removal
-        for removal in orphans.removals
-        if removal.key not in replaced_keys or removal.fate is Disposition.RELEASE
-    )
+    taken = {removal.key for removal in replaced}
+    others = tuple(each for each in orphans.removals if each.key not in taken or each.fate is Disposition.RELEASE)
     if not orphans.prunes:
         return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
-    by_scope = group_removals(others, lambda removal: removal.key.scope).items()
-    entries = remover.ledger.entries
-    refuse(error for scope, group in by_scope for error in check_removals(group, entries(scope), "--prune"))
+    groups, entries = by_scope(others).items(), remover.ledger.entries
+    refuse(error for scope, group in groups for error in check_removals(group, entries(scope), "--prune"))
     _check_max_prune(remover.project, others)
     probed = remover.probe([*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
@@ -167,11 +161,7 @@ def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
 def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
     """Raise LedgerError if more resources would be pruned in one scope than `max_prune` allows."""
     max_prune = project.settings.max_prune if project.request.max_prune is None else project.request.max_prune
-    counts = Counter(
-        removal.key.scope
-        for removal in removals
-        if removal.changes and not all(claim.implied for claim in removal.claims)
-    )
+    counts = Counter(removal.key.scope for removal in removals if removal.changes and not removal.is_implied)
     for scope, count in counts.most_common(1):
         if 0 < max_prune < count:
             message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {max_prune}"
@@ -222,23 +212,19 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
     The apply may have claimed a planned orphan, or created a resource that needs it. In that case, all removals in the
     orphan's scope are skipped, and the deviation from the plan is reported.
     """
-    for scope, planned in group_removals(removals, lambda removal: removal.key.scope).items():
+    for scope, planned in by_scope(removals).items():
         entries = remover.ledger.entries(scope)
         applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
         for removal in (removal for removal in planned if removal.changes):
-            current_entry, planned_entry = entries.get(removal.key), removal.entry
-            has_changed = current_entry is None or (current_entry.claims, current_entry.ownership) != (
-                planned_entry.claims,
-                planned_entry.ownership,
-            )
+            now, then = entries.get(removal.key), removal.entry
             if removal.revoked:
-                has_changed = current_entry is None or not is_still_revoked(removal, current_entry, run)
+                has_changed = now is None or not is_still_revoked(removal, now, run)
+            else:
+                has_changed = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
             if has_changed or (removal.fate is Disposition.REMOVE and removal.key.id in needed):
-                remover.report_deviation(
-                    f"{scope} no longer matches the plan, and was not pruned: "
-                    f"{describe(planned_entry)} is no longer an orphan",
-                )
+                reason = f"{describe(then)} is no longer an orphan"
+                remover.report_deviation(f"{scope} no longer matches the plan, and was not pruned: {reason}")
                 break
         else:
             yield from planned

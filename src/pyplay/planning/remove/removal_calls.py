@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import Connect
+    from pyplay.planning.record.direct_mode import DirectAccess
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
@@ -71,7 +71,7 @@ class RemovalCall:
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
 
-    async def __call__(self, connect: Connect) -> list[RemovalAnswer]:
+    async def __call__(self, connect: DirectAccess) -> list[RemovalAnswer]:
         """Return the outcomes in order. Unless `check` is set, stop at the first resource that is not removed."""
         outcomes: list[RemovalAnswer] = []
         for removals, items in self._calls():
@@ -88,7 +88,7 @@ class RemovalCall:
         return outcomes
 
     async def _remove_with_actions(
-        self, connect: Connect, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
+        self, connect: DirectAccess, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
     ) -> list[RemovalAnswer]:
         """Carry out the removals of one call, and run their `action_trigger` actions.
 
@@ -193,7 +193,7 @@ class RemovalCall:
         readings = (self._ledger.arguments(claim.arguments) for claim in claims)
         return next((arguments for arguments in readings if arguments is not None), None)
 
-    async def _remove_by_module(self, connect: Connect, removal: Removal) -> RemovalAnswer:
+    async def _remove_by_module(self, connect: DirectAccess, removal: Removal) -> RemovalAnswer:
         arguments = self._arguments(removal)
         if arguments is None:
             return RemovalAnswer(Status.FAILED, "its arguments are encrypted with another key")
@@ -227,7 +227,7 @@ class RemovalCall:
 
 
 async def _run_actions(
-    connect: Connect, ledger: Ledger, actions: Sequence[Mapping[str, Any]]
+    connect: DirectAccess, ledger: Ledger, actions: Sequence[Mapping[str, Any]]
 ) -> tuple[tuple[str, ...], bool]:
     """Run `actions`; return their failure messages, and whether the last failure stops the host."""
     complaints: tuple[str, ...] = ()
@@ -300,7 +300,7 @@ def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
         "kind": entry.key.kind,
         "id": entry.key.identity,
         "module": bare_name(removal.claim.module),
-        "implied": all(claim.implied for claim in removal.claims),
+        "implied": removal.is_implied,
         "with_data": removal.with_data and (is_home or entry.key.kind == "package"),
         "inventory": removal.contents,
         "applied": applied,
@@ -334,7 +334,7 @@ def _texts(value: Any) -> tuple[str, ...]:
     return tuple(each[:8192] for each in value[:100] if isinstance(each, str)) if is_list(value) else ()
 
 
-async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: Connect) -> RemovalAnswer:
+async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: DirectAccess) -> RemovalAnswer:
     """Carry out and record `removals`, just before the task that replaces them. All must be in the same scope.
 
     Nothing is removed unless all of the removals still match the plan.
@@ -342,15 +342,11 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
     scope, changing = removals[0].key.scope, [each for each in removals if each.changes]
     entries = ledger.entries(scope)
     for removal in removals:
-        current, planned = entries.get(removal.key), removal.entry
-        if current is None or (current.claims, current.ownership, current.tainted) != (
-            planned.claims,
-            planned.ownership,
-            planned.tainted,
-        ):
-            return RemovalAnswer(Status.LEFT, f"{describe(planned)} has been recorded again since the plan")
-    if failure := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
-        return failure
+        now, then = entries.get(removal.key), removal.entry
+        if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
+            return RemovalAnswer(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
+    if obstacle := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
+        return obstacle
     outcomes = await RemovalCall(ledger, changing, check=False)(connect)
     completed = [pair for pair in zip(changing, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
     if len(completed) == len(changing):

@@ -1,22 +1,22 @@
 """Probe removals on their hosts, carry them out, and record them in the ledger.
 
 No playbook runs for this. The module calls come from the ledger, and are made through `planning.record.direct_calls`.
-The docstring of this package explains removals, probes, claims, scopes and dispositions.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
 from functools import partial
+from itertools import chain
 from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
-from pyplay.ledger.documents import MACHINE, new_run, update
+from pyplay.ledger.documents import new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
-from pyplay.ledger.machines import aliases
+from pyplay.ledger.machines import aliases, known_machines
 from pyplay.ledger.model import IDENTITY, Transaction
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kept import is_original_lost
@@ -47,7 +47,7 @@ FAILED = 2
 _VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "forgotten"}
 
 
-def group_removals(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
+def _grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
     """Group `removals` by `name_of`, keeping their order."""
     groups: defaultdict[str, list[Removal]] = defaultdict(list)
     for removal in removals:
@@ -55,12 +55,20 @@ def group_removals(removals: Iterable[Removal], name_of: Callable[[Removal], str
     return groups
 
 
+def by_scope(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
+    """Group `removals` by the scope of their resources."""
+    return _grouped(removals, lambda removal: removal.key.scope)
+
+
+def _by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
+    return _grouped(removals, lambda removal: removal.machine)
+
+
 def _step_name(removal: Removal) -> str:
     """Return the name under which the history lists `removal`. It has the name of the task that is reverted."""
     verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.fate, "Revert")
-    return (
-        verb if removal.claim.secret else f"{verb}: {removal.claim.title or removal.claim.name or removal.claim.action}"
-    )
+    claim = removal.claim
+    return verb if claim.secret else f"{verb}: {claim.title or claim.name or claim.action}"
 
 
 def _resources(removal: Removal) -> list[tuple[str, str]]:
@@ -112,9 +120,8 @@ class Remover:
         """Whether `--limit` leaves out a host. The implicit localhost counts if a play targets it."""
         plays = self.project.loader.plays.values()
         local = [CONTROLLER for play in plays if any(name in str(play.hosts) for name in LOCALHOST_NAMES)]
-        return bool(self.project.options.limit) and not self._selected_hosts.issuperset(
-            (*self.project.inventory.hosts, *local)
-        )
+        hosts = {*self.project.inventory.hosts, *local}
+        return bool(self.project.options.limit) and not hosts <= self._selected_hosts
 
     def covers(self, claim: Claim) -> bool:
         """Whether this command applies to the host of `claim`.
@@ -138,7 +145,7 @@ class Remover:
     @cached_property
     def machines(self) -> dict[str, Any]:
         """The ledger's record of each machine, by name."""
-        return {document.name: document.body for document in self.ledger.documents(MACHINE)}
+        return known_machines(self.ledger)
 
     def spare_shared(
         self,
@@ -203,31 +210,22 @@ class Remover:
         `on_outcomes` is called once per machine, with the machine's removals and their outcomes. If the machine stopped
         early, there are fewer outcomes than removals.
         """
-        requested = group_removals(
-            (removal for removal in removals if removal.changes),
-            lambda removal: removal.machine,
-        )
+        requested = _by_machine(removal for removal in removals if removal.changes)
         if not requested:
             return
         from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.planning.remove.removal_calls import RemovalCall  # noqa: PLC0415
 
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
-            on_outcomes(
-                requested[machine],
-                [RemovalAnswer(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer,
-            )
+            answers = [RemovalAnswer(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer
+            on_outcomes(requested[machine], answers)
 
-        direct_calls = {
-            name: RemovalCall(self.ledger, group, check=check, diff=diff) for name, group in requested.items()
-        }
-        records: dict[str, Any] = {name: self.ledger.document(MACHINE, name).body or {} for name in direct_calls}
-        connection_vars = {name: body.get("words", {}) for name, body in records.items()}
-        call_hosts(self.project, direct_calls, connection_vars=connection_vars, on_answer=on_answer)
+        calls = {name: RemovalCall(self.ledger, group, check=check, diff=diff) for name, group in requested.items()}
+        call_hosts(self.project, self.ledger, calls, on_answer=on_answer)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
-        for scope, group in group_removals(removals, lambda removal: removal.key.scope).items():
+        for scope, group in by_scope(removals).items():
             completed = [(removal, (outcomes or {}).get(removal.key, RemovalAnswer(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
             for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
@@ -245,10 +243,7 @@ class Remover:
         is left to do, the ledger notes it.
         """
         failing = {removal.machine for removal in removals if removal.fate is Disposition.FAIL}
-        by_machine = group_removals(
-            (removal for removal in removals if removal.machine not in failing),
-            lambda removal: removal.machine,
-        )
+        by_machine = _by_machine(removal for removal in removals if removal.machine not in failing)
         name = "" if operation == "prune" else self.project.run_id  # a prune is part of an apply, which has that id
         run = new_run(stack, operation, name, **origin_of_run(self.project.settings, self.project.request))
         self._code = max(self._code, FAILED if failing else 0)
@@ -257,18 +252,14 @@ class Remover:
         for group in by_machine.values():
             if not any(removal.changes for removal in group):
                 self.record(group)
-        self._direct_call(
-            (removal for group in by_machine.values() for removal in group),
-            partial(self._record_outcomes, by_machine),
-            check=False,
-        )
+        self._direct_call(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
         changed = self._counts[Disposition.REMOVE] + self._counts[Disposition.RESTORE]
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
         is_limited = self.project.options.limit or self.unknown_hosts
         if undoes and (self._code or is_limited or any(removal.sealed for removal in removals)):
             body["partly_undoes"] = undoes
         self.ledger.write(Transaction(put=[replace(run, body=body)]))
-        counts = ", ".join(f"{self._counts[fate]} {verb}" for fate, verb in _VERBS.items() if self._counts[fate])
+        counts = ", ".join(f"{self._counts[each]} {verb}" for each, verb in _VERBS.items() if self._counts[each])
         return self._code, counts or "nothing"
 
     def _record_outcomes(
@@ -281,15 +272,10 @@ class Remover:
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
         completed = {key for key, outcome in outcomes.items() if outcome.status in (Status.DONE, Status.GONE)}
         first_incomplete = next((removal for removal in requested if removal.key not in completed), None)
-        self.record(
-            by_machine[requested[0].machine]
-            if first_incomplete is None
-            else (removal for removal in requested if removal.key in completed),
-            outcomes,
-        )
-        done = (removal for removal in requested if removal.key in completed)
+        done = [removal for removal in requested if removal.key in completed]
+        self.record(by_machine[requested[0].machine] if first_incomplete is None else done, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
-        for group in group_removals(changed, lambda removal: f"{removal.claim.host} {_step_name(removal)}").values():
+        for group in _grouped(changed, lambda removal: f"{removal.claim.host} {_step_name(removal)}").values():
             self._add_to_history(group[0], [resource for removal in group for resource in _resources(removal)])
         for outcome in answers:
             self._code = max(self._code, FAILED if outcome.halts else 0)
@@ -300,10 +286,8 @@ class Remover:
             is_left = outcome.status is Status.LEFT
             self._code = max(self._code, StaleError.exit_code if is_left else FAILED)
             problem = "no longer matches the plan, and stopped" if is_left else "failed"
-            reason = shown_reason(
-                first_incomplete if is_left else replace(first_incomplete, fate=Disposition.FAIL),
-                outcome.reason,
-            )
+            shown = first_incomplete if is_left else replace(first_incomplete, fate=Disposition.FAIL)
+            reason = shown_reason(shown, outcome.reason)
             self.print_line(f"{first_incomplete.machine} {problem} at {describe(first_incomplete.entry)}: {reason}")
             self._add_to_history(first_incomplete, (), reason or problem)
 

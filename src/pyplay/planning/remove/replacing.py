@@ -11,6 +11,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic
+from pyplay.graph.lineage import Lineage
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
@@ -21,11 +22,12 @@ from pyplay.planning.record.protection import RULE, Protections, refuse
 from pyplay.planning.record.recording import contacts_host
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.remover import Remover, group_removals
+from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements, downgrade_to_reapply
 from pyplay.planning.remove.replacements.spreading import spread
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.run.dependencies import analyses_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
@@ -89,9 +91,6 @@ class _TaskIndex:
 
     def _needs_of(self, task: Task) -> Sequence[Task]:
         if task.play_id not in self._needs:
-            from pyplay.graph.lineage import Lineage  # noqa: PLC0415
-            from pyplay.run.dependencies import analyses_of  # noqa: PLC0415  # imports the whole `graph` package
-
             plays = self._project.loader.plays
             lineage = Lineage(plays[task.play_id])
             lineage.add(other for other in self._tasks.values() if other.play_id == task.play_id)
@@ -110,7 +109,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     inputs = ReplacementInputs(
         stack=basis.stack,
         entries=lambda scope: {} if scope in basis.void else entries(scope),
-        orphans=group_removals(orphans, lambda removal: removal.key.scope),
+        orphans=by_scope(orphans),
         rules=remover.rule,
         asks=tasks.asks,
         is_named=tasks.is_named,

@@ -151,15 +151,11 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
                 decided = changes.decide(scope, entries, remover.rule, with_data=request.with_data)
                 decided = [removal for removal in decided if remover.covers(removal.claim)]
                 removals += decided
-                errors += check_removals(
-                    (removal for removal in decided if removal.fate is Disposition.REMOVE),
-                    entries,
-                    "undo",
-                )
+                removed = (removal for removal in decided if removal.fate is Disposition.REMOVE)
+                errors += check_removals(removed, entries, "undo")
             refuse(errors)
-            remover.print_line(
-                f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone.",
-            )
+            who = run.body["who"]
+            remover.print_line(f"Run {run.name} of {stack}, by {who}. Commands and handlers cannot be undone.")
             # The playbook still manages these resources. If one stays on its host, it must stay in the ledger too.
             probed = [
                 replace(removal, fate=Disposition.KEEP)
@@ -250,7 +246,7 @@ def _left_changed(removals: Sequence[Removal], operation: str) -> int:
     """
     if operation != "undo":
         return 0
-    named = (each for each in removals if not (each.claims and all(claim.implied for claim in each.claims)))
+    named = (each for each in removals if not (each.claims and each.is_implied))
     kept = (each for each in named if each.fate is Disposition.KEEP and not each.gone)
     partly = (each for each in removals if each.fate is Disposition.RESTORE and each.reason)
     return len([*kept, *partly])

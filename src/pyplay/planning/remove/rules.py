@@ -51,17 +51,11 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, clai
     if name == DATA:
         return UndoRule(remove=True, restore=True)
     if kind == "path":
-        return UndoRule(
-            remove=True,
-            restore=True,
-            data=name == "user" or bool(declared and declared.undo and declared.undo.get("data")),
-        )
+        holds_data = name == "user" or bool(declared and declared.undo and declared.undo.get("data"))
+        return UndoRule(remove=True, restore=True, data=holds_data)
     if declared is not None:
-        return (
-            _declared_rule(declared, entry, ledger.arguments(claim.arguments) or {})
-            if declared.kind == kind
-            else UndoRule()
-        )
+        is_own = declared.kind == kind
+        return _declared_rule(declared, entry, ledger.arguments(claim.arguments) or {}) if is_own else UndoRule()
     table = _builtin_table(name)
     if table.get("resource", {}).get("kind") != kind or (kind == "python_package" and claim.implied):
         return UndoRule()  # no rule; pip, for example, would remove a dependency that other packages now use

@@ -41,16 +41,10 @@ def find_run(ledger: Ledger, name: str) -> Document:
     if len(matching) == 1:
         return matching[0]
     newest = ", ".join(run.name for run in reversed((matching or _with_changes(runs))[-5:]))
-    hint = (
-        f"the most recent runs are {newest}"
-        if newest
-        else "only `pyplay apply` records runs by default; check --workspace"
-    )
-    raise OptionsError.of(
-        "unknown-run",
-        f"the ledger has {'several runs' if matching else 'no run'} '{name}'",
-        help=hint,
-    )
+    hint = newest and f"the most recent runs are {newest}"
+    hint = hint or "only `pyplay apply` records runs by default; check --workspace"
+    message = f"the ledger has {'several runs' if matching else 'no run'} '{name}'"
+    raise OptionsError.of("unknown-run", message, help=hint)
 
 
 def _with_changes(runs: Sequence[Document]) -> list[Document]:
@@ -74,10 +68,8 @@ def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None
     """Raise OptionsError if `run` cannot be undone. If it `is_last`, it must also have changed something."""
     operation = run.body["operation"]
     if operation in _REVERTING_OPERATIONS:
-        message, hint = (
-            f"the {operation} of run {run.name} cannot be undone",
-            "apply a playbook that declares those resources",
-        )
+        message = f"the {operation} of run {run.name} cannot be undone"
+        hint = "apply a playbook that declares those resources"
     elif run.body.get("replaced"):
         message = f"run {run.name} cannot be undone: the resources that it replaced are gone"
         hint = "apply the previous version of the playbook"
@@ -138,9 +130,8 @@ class RunUndo:
             removal = replace(removal, reason=f"cannot be undone: {removal.claim.module} has no way to revert a change")
         stacks = {claim.stack for claim in current.claims if claim.present} - {first.entry.claims[0].stack}
         if current.run != self._run:
-            return replace(
-                removal, fate=Disposition.KEEP, reason=f"run {current.run} changed it later; undo that run first"
-            )
+            reason = f"run {current.run} changed it later; undo that run first"
+            return replace(removal, fate=Disposition.KEEP, reason=reason)
         if stacks and first.before is None:
             return replace(removal, fate=Disposition.KEEP, reason=f"the stack {min(stacks)} also manages it")
         if first.before is None and entry.attributes is None:

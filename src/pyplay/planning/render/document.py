@@ -1,7 +1,6 @@
 """Convert a plan to the JSON document that users see. It contains no secrets.
 
 `pyplay plan --json` prints the document, and the text output is made from it. See `docs/reference/plan-format.md`.
-A *step* is one task or loop item on one host; `model.py` explains the other terms.
 """
 
 from __future__ import annotations

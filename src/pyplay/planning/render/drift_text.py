@@ -5,15 +5,15 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.planning.render.plan_text import pluralize
+from pyplay.planning.render.plan_text import format_value, pluralize
+from pyplay.planning.render.removals_text import host_names
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Mapping
 
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
@@ -23,7 +23,6 @@ _SIGNS = {
     "gone": ("-", "diff-", " is gone"),
     "appeared": ("+", "diff+", " has reappeared"),
 }
-_MAX_NAMED_HOSTS = 6
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
@@ -32,19 +31,11 @@ def write_drift(document: JsonObject, output: Output) -> None:
     for host, part in document["hosts"].items():
         blocks.setdefault(tuple(_host_lines(host, part, output)), []).append(host)
     for lines, hosts in blocks.items():
-        for text, colour in ((_format_hosts(hosts, output) + ":", "highlight"), *lines, ("", "")) if lines else ():
+        for text, colour in ((host_names(output, hosts) + ":", "highlight"), *lines, ("", "")) if lines else ():
             output.line(one_line(text), colour)
-    if document["not_in_inventory"]:
-        output.line(
-            one_line(f"In the ledger, but not in the inventory: {_format_hosts(document['not_in_inventory'], output)}")
-        )
+    if others := document["not_in_inventory"]:
+        output.line(one_line(f"In the ledger, but not in the inventory: {host_names(output, others)}"))
     output.line(_summary(document))
-
-
-def _format_hosts(hosts: Sequence[str], output: Output) -> str:
-    if len(hosts) <= _MAX_NAMED_HOSTS or output.verbosity:
-        return ", ".join(hosts)
-    return f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts"
 
 
 def _host_lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[tuple[str, str]]:
@@ -52,16 +43,13 @@ def _host_lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[
         yield f"    x {part['status']}: {part['reason']}", "error"
     for resource in part["drifted"]:
         sign, colour, suffix = _SIGNS[resource["drift"]]
-        others = [f"for {_format_hosts(resource['for_hosts'], output)}"] if resource["for_hosts"] else []
+        others = [f"for {host_names(output, resource['for_hosts'])}"] if resource["for_hosts"] else []
         yield f"    {sign} {_resource_name(host, resource)}{suffix}  [{', '.join(resource['tasks'] + others)}]", colour
         if "reason" in resource:
             yield f"        {resource['reason']}", ""
         for attribute in resource["attributes"]:
-            change = (
-                "differs"
-                if attribute["applied"] == attribute["found"]
-                else f"{_format_value(attribute['applied'])} -> {_format_value(attribute['found'])}"
-            )
+            applied, found = attribute["applied"], attribute["found"]
+            change = "differs" if applied == found else f"{format_value(applied)} -> {format_value(found)}"
             yield f"        {attribute['name']}: {change}", ""
     for resource in part["not_probed"]:
         yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
@@ -71,20 +59,13 @@ def _resource_name(host: str, resource: Mapping[str, Any]) -> str:
     return f"{resource['kind']} {resource['id']}" + ("" if resource["scope"] == host else f" at {resource['scope']}")
 
 
-def _format_value(value: Any) -> str:
-    return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
-
-
 def _summary(document: JsonObject) -> str:
     totals, parts = document["totals"], document["hosts"].values()
     statuses = Counter(part["status"] for part in parts)
     probed = pluralize(statuses.pop("probed", 0), "host")
-    counts = (
-        ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count) or "nothing found"
-    )
+    counts = ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count)
     others = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items())
     start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else "No drift on"
-    accepted = (
-        " Accepted: the ledger now records the current state." if totals["drifted"] and document["accepted"] else ""
-    )
-    return f"{start} {probed}: {counts}.{others and f' Not compared: {others}.'}{accepted}"
+    summary = f"{start} {probed}: {counts or 'nothing found'}.{others and f' Not compared: {others}.'}"
+    is_accepted = totals["drifted"] and document["accepted"]
+    return summary + (" Accepted: the ledger now records the current state." if is_accepted else "")

@@ -1,24 +1,15 @@
-"""Print a plan as text. The input is the *document* that `pyplay plan --json` prints (see `planning.render.document`).
-
-A *step* is one task or loop item on one host. A step is:
-
-- *settled* if no earlier step can affect it;
-- *undecided* if it cannot be predicted at all;
-- *contingent* if it runs only after a failure.
-
-An *orphan* is a resource from an earlier apply that no task manages any more.
-"""
+"""Print a plan as text. The input is what `pyplay plan --json` prints (see `planning.render.document`)."""
 
 from __future__ import annotations
 
 import json
 import re
 from itertools import chain, groupby
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.render.folding import folded
-from pyplay.planning.render.removals_text import diff_lines, removal_lines, totals_text, write_removals
+from pyplay.planning.render.removals_text import diff_lines, host_names, removal_lines, totals_text, write_removals
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.shown import one_line
 from pyplay.source.prefixes import short_name
@@ -50,7 +41,6 @@ _TOTALS = {
     "remove": "to remove", "may_change": "may change", "undecided": "undecided",
 }  # fmt: skip
 _CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
-_MAX_NAMED_HOSTS = 6
 _INDENT = " " * 8
 
 
@@ -67,15 +57,13 @@ class PlanText:
         write_removals(self._output, document["orphans"], heading, is_probed=document["orphans"]["prunes"])
         for lines, hosts in self._blocks(document["groups"]):
             if lines:
-                self._output.out(
-                    "\n".join((self._output.painted(self._format_hosts(hosts), "highlight"), *lines, "", ""))
-                )
+                self._output.out("\n".join((self._heading(hosts), *lines, "", "")))
         for play in document["undecided_plays"]:
             self._output.line(self._format_line("undecided", f"play {play['address']}"))
             self._output.line(_detail_line(f"depends on {play['reason']}"))
             self._output.line(_detail_line("anything not shown above runs as in a plain run") + "\n")
         if unreached := document.get("unreached"):
-            self._output.line(self._output.painted(self._format_hosts(unreached), "highlight"))
+            self._output.line(self._heading(unreached))
             self._output.line("      not reached: a failure ended the plan before the remaining plays\n")
         legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used_signs}
         if legend:
@@ -97,10 +85,8 @@ class PlanText:
         for common, variants in blocks.items():
             yield common if len(variants) > 1 else next(iter(variants)), list(chain(*variants.values()))
 
-    def _format_hosts(self, hosts: Sequence[str]) -> str:
-        if len(hosts) <= _MAX_NAMED_HOSTS or self._output.verbosity:
-            return one_line(", ".join(hosts)) + ":"
-        return f"{one_line(', '.join(hosts[:3]))} and {len(hosts) - 3} more hosts:"
+    def _heading(self, hosts: Sequence[str]) -> str:
+        return self._output.painted(one_line(host_names(self._output, hosts)) + ":", "highlight")
 
     def _group_lines(self, group: JsonObject) -> Iterator[str]:
         steps: list[JsonObject] = group["steps"]
@@ -140,9 +126,8 @@ class PlanText:
 
     def _step_lines(self, step: JsonObject, last_reason: str) -> Iterator[str]:
         verdict, settled = step["verdict"], step["settled"]
-        task_label = (
-            ("handler: " if step["handler"] else "") + step["task"] + (f", on {step['scope']}" if step["scope"] else "")
-        )
+        task_label = ("handler: " if step["handler"] else "") + step["task"]
+        task_label += f", on {step['scope']}" if step["scope"] else ""
         resources: list[JsonObject] = step["resources"] if verdict in ("none", "change") else []
         for resource in resources:
             change = resource["change"]
@@ -150,16 +135,13 @@ class PlanText:
                 continue
             name = _resource_name(resource)
             kind = "unsettled" if not settled and change in ("create", "update") else change
-            name += _CAUSES.get(resource["cause"], "")
-            yield self._format_line(
-                kind, name + (", may change" if change == "none" and not settled else ""), task_label
-            )
+            name += _CAUSES.get(resource["cause"], "") + (", may change" if change == "none" and not settled else "")
+            yield self._format_line(kind, name, task_label)
             yield from _resource_details(resource, step)
         if not resources:
             subject = f"{short_name(step['module'])} {step['subject']}".strip()
-            yield self._format_line(
-                verdict, subject + (", may change" if verdict == "none" and not settled else ""), task_label
-            )
+            subject += ", may change" if verdict == "none" and not settled else ""
+            yield self._format_line(verdict, subject, task_label)
         if "condition" in step:
             yield _detail_line(f"when: {step['condition']}")
         yield from _preview_lines(step)
@@ -178,17 +160,15 @@ class PlanText:
     def _replacement_lines(self, replacement: JsonObject) -> Iterator[str]:
         yield from map(_detail_line, replacement["notes"])
         if replacement["removals"]:
-            yield _detail_line(
-                "right before it:" if replacement["removes_first"] else "after all tasks have succeeded:"
-            )
+            moment = "right before it:" if replacement["removes_first"] else "after all tasks have succeeded:"
+            yield _detail_line(moment)
             yield from (" " * 6 + line for line in removal_lines(self._output, replacement["removals"]))
 
     def _format_line(self, kind: str, subject: str, task_label: str = "") -> str:
         sign, colour, _ = _SIGNS[kind]
         self._used_signs.add(kind)
-        return self._output.painted(f"{sign:>5} {one_line(subject)}", colour) + (
-            f"  [{one_line(task_label)}]" if task_label else ""
-        )
+        line = self._output.painted(f"{sign:>5} {one_line(subject)}", colour)
+        return f"{line}  [{one_line(task_label)}]" if task_label else line
 
 
 def _resource_name(resource: JsonObject) -> str:
@@ -275,12 +255,13 @@ def _format_attribute(attribute: JsonObject) -> str:
     name = attribute["name"]
     if name in ("content", "password") and not attribute["unknown"]:
         return f"{name}: (not shown)"
-    before = "" if attribute["before"] is None else f"{_format_value(attribute['before'])} -> "
-    after = "(known after apply)" if attribute["unknown"] else _format_value(attribute["after"])
+    before = "" if attribute["before"] is None else f"{format_value(attribute['before'])} -> "
+    after = "(known after apply)" if attribute["unknown"] else format_value(attribute["after"])
     return f"{name}: {before}{after}{' (the newest now)' if attribute['moving'] and not attribute['unknown'] else ''}"
 
 
-def _format_value(value: Any) -> str:
+def format_value(value: object) -> str:
+    """Return the value of an attribute for display."""
     return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
 
 

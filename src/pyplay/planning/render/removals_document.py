@@ -1,7 +1,4 @@
-"""Convert the removals of resources to the JSON that users see, without secrets. See `docs/reference/plan-format.md`.
-
-An *orphan* is a recorded resource that no task manages any more.
-"""
+"""Convert removals to the JSON that users see, without secrets. See `docs/reference/plan-format.md`."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ from pyplay.planning.model.removals import Disposition, Orphans, Removal
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-_SHOWN = tuple(fate for fate in Disposition if fate is not Disposition.RELEASE)
+_SHOWN = tuple(each for each in Disposition if each is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
 _NO_DIFF = "(no diff: the text may hold a secret)"
 _OTHER_KEY = (
@@ -47,7 +44,7 @@ def orphans_document(
     counts = Counter(removal.fate for removal in shown)
     return {
         "prunes": orphans.prunes,
-        "totals": {fate.value: counts[fate] for fate in _SHOWN},
+        "totals": {each.value: counts[each] for each in _SHOWN},
         "groups": list(groups.values()),
         "notes": hide([*orphans.notes, *(_OTHER_KEY if any(removal.sealed for removal in shown) else ())]),
     }
@@ -92,7 +89,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         "fate": removal.fate.value,
         "reason": hide(shown_reason(removal, removal.reason)),
         "task": _HIDDEN if claim.secret else hide(claim.title or claim.name),
-        "implied": all(other.implied for other in removal.claims),
+        "implied": removal.is_implied,
         "attributes": attributes,
         "before_destroy": [hide(action["name"]) for action in removal.before],
         "after_destroy": [hide(action["name"]) for action in removal.after],

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
 
-_DISPOSITIONS = {  # by fate: the sign, its colour, the text after the resource's name, and the label in the totals
+_DISPOSITIONS = {  # each with its sign, its colour, the text after the resource's name, and its label in the totals
     "remove": ("-", "diff-", "", "to remove"),
     "restore": ("~", "changed", ", restored", "to restore"),
     "forget": (".", "skip", ", left in place and forgotten", "to forget"),
@@ -45,10 +45,7 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
     in check mode. If they have not, the text promises no removal.
     """
     for group in document["groups"]:
-        hosts = group["hosts"]
-        is_abridged = len(hosts) > _MAX_NAMED_HOSTS and not output.verbosity
-        names = f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts" if is_abridged else ", ".join(hosts)
-        title = output.painted(one_line(f"{heading}{names}:"), "highlight")
+        title = output.painted(one_line(f"{heading}{host_names(output, group['hosts'])}:"), "highlight")
         output.out("\n".join((title, *removal_lines(output, group["removals"], is_probed=is_probed), "", "")))
     if not is_probed and (document["totals"]["remove"] or document["totals"]["restore"]):
         output.line(_UNPROBED_NOTE + "\n")
@@ -56,10 +53,17 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
         output.line(one_line(note))
 
 
+def host_names(output: Output, hosts: Sequence[str]) -> str:
+    """Return the names of `hosts`. Without -v, a long list is abridged."""
+    if len(hosts) <= _MAX_NAMED_HOSTS or output.verbosity:
+        return ", ".join(hosts)
+    return f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts"
+
+
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     dispositions = _DISPOSITIONS if is_probed else _UNPROBED_DISPOSITIONS
-    return ", ".join(f"{count} {dispositions[fate][3]}" for fate, count in document["totals"].items() if count)
+    return ", ".join(f"{count} {dispositions[name][3]}" for name, count in document["totals"].items() if count)
 
 
 def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[str]:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
@@ -59,10 +61,8 @@ def choose_replacements(
 
     `chosen_removals` collects the resources to be removed, so that no two steps remove the same one.
     """
-    successors, renewals = (
-        Successors(inputs, host, steps, chosen_removals),
-        Renewals(inputs, host, steps, chosen_removals),
-    )
+    successors = Successors(inputs, host, steps, chosen_removals)
+    renewals = Renewals(inputs, host, steps, chosen_removals)
     for number, step in enumerate(steps):
         chosen = step.replacement
         if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
@@ -182,7 +182,7 @@ class Successors:
         self._inputs, self._steps, self._chosen_removals = inputs, steps, chosen_removals
         self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
         self._claimant_counts = Counter(self._claimants)
-        self._entries_cache: dict[str, Mapping[tuple[str, ...], list[LedgerEntry]]] = {}
+        self._entries_by_claimant = cache(partial(_claimed_in, inputs))
 
     def replacement(self, number: int, scope: str) -> Replacement | None:
         """Return the replacement for step `number` in `scope`, or None if its resource's identity is unchanged."""
@@ -195,26 +195,18 @@ class Successors:
             return None
         orphans = {item.key.id: item for item in self._inputs.orphans.get(scope, ())}
         keep_reasons = {item.key.id: self._reason_to_keep(number, orphans.get(item.key.id)) for item in old}
-        notes = [
-            f"{describe(item)} is not replaced: {keep_reasons[item.key.id]}"
-            for item in old
-            if keep_reasons[item.key.id]
-        ]
+        notes = [f"{describe(item)} is not replaced: {why}" for item in old if (why := keep_reasons[item.key.id])]
         leaving = [orphans[name] for name, why in keep_reasons.items() if not why]
         removed = [item for item in leaving if item.changes and step.lifecycle.get("destroy") is not False]
-        extent = extent_of(
-            [item.key.id for item in removed],
-            (item.entry for item in orphans.values() if item.fate is Disposition.REMOVE),
-            with_implied=True,
-        )
+        removable = (item.entry for item in orphans.values() if item.fate is Disposition.REMOVE)
+        extent = extent_of([item.key.id for item in removed], removable, with_implied=True)
         removals = [item for name, item in orphans.items() if name in extent]
         keys = {item.key for item in removed}
         removals += [_forget(item) for item in leaving if item.key not in keys]
         users = [item for name, item in orphans.items() if name not in extent and _needs_one_of(item, extent)]
         if unrelated := next((item for item in users if item.claim.claimant not in self._claimant_counts), None):
-            return Replacement(
-                notes=(f"nothing is replaced: the orphan {describe(unrelated.entry)} needs the old one",)
-            )
+            note = f"nothing is replaced: the orphan {describe(unrelated.entry)} needs the old one"
+            return Replacement(notes=(note,))
         if why := self._reason_to_remove_last(number, removals, users):
             notes.append(f"the old one is removed last: {why}")
         change = Change.CREATE_THEN_REMOVE if create_first or why or not removed else Change.REPLACE
@@ -256,11 +248,8 @@ class Successors:
         step = self._steps[number]
         wanted = {item.id: item for item in step.managed if item.after is not None}
         named = {item.id for item in step.resources}
-        old = [
-            item
-            for item in self._entries_by_claimant(scope).get(self._claimants[number], ())
-            if item.key.id not in named
-        ]
+        claimed = self._entries_by_claimant(scope).get(self._claimants[number], ())
+        old = [item for item in claimed if item.key.id not in named]
         outer = outermost([*wanted, *(item.key.id for item in old)] if old else (), wanted)
         top_level = [item for name, item in wanted.items() if name in outer]
         counts = Counter(item.id.kind for item in top_level)
@@ -268,33 +257,26 @@ class Successors:
         old = [item for item in old if counts[item.key.kind] == 1]
         return new, [item for item in old if item.key.id in outer]
 
-    def _entries_by_claimant(self, scope: str) -> Mapping[tuple[str, ...], list[LedgerEntry]]:
-        if scope not in self._entries_cache:
-            by_claimant = self._entries_cache[scope] = defaultdict[tuple[str, ...], list[LedgerEntry]](list)
-            for entry in self._inputs.entries(scope).values():
-                for claim in entry.claims:
-                    if claim.present and not claim.implied and entry.attributes is not None:
-                        by_claimant[claim.claimant].append(entry)
-        return self._entries_cache[scope]
-
     def _reason_to_keep(self, number: int, orphan: Removal | None) -> str:
         step = self._steps[number]
         if orphan is None:
             return "this plan cannot rule out that a task manages it"
-        spared = any(claim.lifecycle.get("destroy") is False for claim in orphan.claims)
+        is_removable = orphan.fate is Disposition.REMOVE or (orphan.is_spared and orphan.fate is Disposition.FORGET)
+        is_unlabelled = "[]" in step.address + step.key or self._claimant_counts[self._claimants[number]] > 1
+        ignores_name = not _NAMING_OPTIONS.isdisjoint(step.lifecycle.get("ignore_changes", ()))
         reasons = {
             "another task manages it, or might": orphan.fate is Disposition.RELEASE,
             "the task needs an id or a unique name": not self._inputs.is_named(step.address),
             "no_log hides which item created it": step.private and self._inputs.loops(step.address),
-            "the loop's items need distinct labels": "[]" in step.address + step.key
-            or self._claimant_counts[self._claimants[number]] > 1,
-            "the task ignores changes to its name": _NAMING_OPTIONS.intersection(
-                step.lifecycle.get("ignore_changes", ())
-            ),
-            orphan.reason or "pyplay did not make it": orphan.fate is not Disposition.REMOVE
-            and not (spared and orphan.fate is Disposition.FORGET),
+            "the loop's items need distinct labels": is_unlabelled,
+            "the task ignores changes to its name": ignores_name,
+            orphan.reason or "pyplay did not make it": not is_removable,
         }
         return next((reason for reason, applies in reasons.items() if applies), "")
+
+
+def _claimed_in(inputs: ReplacementInputs, scope: str) -> Mapping[tuple[str, ...], list[LedgerEntry]]:
+    return by_claimant(inputs.entries(scope).values())
 
 
 def _needs_one_of(orphan: Removal, resources: Collection[ResourceId]) -> bool:

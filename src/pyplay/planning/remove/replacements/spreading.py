@@ -1,7 +1,7 @@
 """Propagate `create_before_destroy` from a task to the tasks that it depends on.
 
 With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed last,
-too. A *step* is a planned task or loop item.
+too.
 """
 
 from __future__ import annotations
