@@ -5,7 +5,7 @@ from __future__ import annotations
 from pyplay.executor.preload import import_all, load, load_shared, unpack
 from pyplay.executor.zygote import Zygote
 
-LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.connect", "pyplay.planning.record.ledger_view")
+LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.sql", "pyplay.planning.record.ledger_view")
 """Modules that the controller and the workers both need in a run with a ledger."""
 
 PLANNING = (
