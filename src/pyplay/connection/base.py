@@ -2,7 +2,7 @@
 
 Workers open connections, and use them to start the *Runner* (the small Python program that stays on a host and runs
 modules there) or a `raw` command. The implementations are SSH through asyncssh (`ssh`), SSH through the system's
-program (`openssh`), the controller itself (`local`), container tools (`engines`) and users' plugins.
+program (`openssh`), the controller itself (`local`), container tools (`containers`) and users' plugins.
 """
 
 from __future__ import annotations

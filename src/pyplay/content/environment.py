@@ -85,12 +85,11 @@ class InstallEnvironment:
 
         `options` are that server's settings.
         """
-        timeout = self._catalogue.find("GALAXY_SERVER_TIMEOUT")
-        ignore = self._catalogue.find("GALAXY_IGNORE_CERTS")
+        ignore = self._insecure or self._setting("IGNORE_CERTS")
         own_timeout, validates = ((options or {}).get(name) for name in ("timeout", "validate_certs"))
         return HttpWeb(
-            float(own_timeout or self._timeout or (timeout.value if timeout else 60)),
-            verify=not (self._insecure or (ignore and ignore.value)) if validates is None else bool(validates),
+            float(own_timeout or self._timeout or self._setting("SERVER_TIMEOUT")),
+            verify=not ignore if validates is None else bool(validates),
             credentials=ServerCredentials(self._netrc, url, login),
             private_archives=True,
             sleep=self._wait,
@@ -222,9 +221,8 @@ class InstallEnvironment:
         return read_sources(path)
 
     def _configured_servers(self) -> list[GalaxyServer]:
-        return [
-            self._make_server(name, {e.name: e.value for e in rows}) for name, rows in self._server_settings().items()
-        ]
+        servers = self._catalogue.galaxy_servers()
+        return [self._make_server(name, {e.name: e.value for e in rows}) for name, rows in servers.items()]
 
     def _default_server(self) -> GalaxyServer:
         server = self._catalogue.find("GALAXY_SERVER")
@@ -232,21 +230,18 @@ class InstallEnvironment:
 
     def signature_options(self, keyring: str | None, *, disabled: bool) -> SignatureOptions:
         """Return the settings for verifying signatures. `keyring` overrides the configured keyring."""
-
-        def value(name: str) -> Any:
-            entry = self._catalogue.find(f"GALAXY_{name}")
-            return entry.value if entry else None
-
-        path = keyring or value("GPG_KEYRING")
+        path = keyring or self._setting("GPG_KEYRING")
         return SignatureOptions(
             Path(str(path)).expanduser().absolute() if path else None,
-            str(value("REQUIRED_VALID_SIGNATURE_COUNT") or "1"),
-            frozenset(map(str, value("IGNORE_INVALID_SIGNATURE_STATUS_CODES") or ())),
-            disabled=disabled or bool(value("DISABLE_GPG_VERIFY")),
+            str(self._setting("REQUIRED_VALID_SIGNATURE_COUNT") or "1"),
+            frozenset(map(str, self._setting("IGNORE_INVALID_SIGNATURE_STATUS_CODES") or ())),
+            disabled=disabled or bool(self._setting("DISABLE_GPG_VERIFY")),
         )
 
-    def _server_settings(self) -> dict[str, Any]:
-        return self._catalogue.galaxy_servers()
+    def _setting(self, name: str) -> Any:
+        """Return the value of Ansible's setting `GALAXY_{name}`."""
+        entry = self._catalogue.find(f"GALAXY_{name}")
+        return entry.value if entry else None
 
     def _make_server(self, name: str, values: dict[str, Any]) -> GalaxyServer:
         if not values.get("url"):

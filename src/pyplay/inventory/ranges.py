@@ -5,10 +5,9 @@ Source: Ansible user guide, "Adding ranges of hosts" and "Non-standard SSH ports
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import suppress
 from math import prod
-from typing import TYPE_CHECKING, overload
+from typing import TYPE_CHECKING
 
 from pyplay.source import limits
 from pyplay.startup.patterns import late_pattern
@@ -109,7 +108,7 @@ def count_range_names(text: str) -> int:
     return total
 
 
-def _range_values(inner: str) -> Sequence[str]:
+def _range_values(inner: str) -> list[str] | _PaddedNumbers:
     """Return the values of the range `begin:end` or `begin:end:step`."""
     bounds = inner.split(":")
     if len(bounds) not in (2, 3):
@@ -135,7 +134,7 @@ def _parse_step(text: str, inner: str) -> int:
     return int(text)
 
 
-def _numbers(begin: str, end: str, step: int, inner: str) -> Sequence[str]:
+def _numbers(begin: str, end: str, step: int, inner: str) -> _PaddedNumbers:
     """Count from `begin` to `end` inclusive; a leading zero pads all numbers to that width."""
     width = 0
     if len(begin) > 1 and begin.startswith("0"):
@@ -147,7 +146,7 @@ def _numbers(begin: str, end: str, step: int, inner: str) -> Sequence[str]:
     return _PaddedNumbers(range(int(begin), int(end) + 1, step), width)
 
 
-class _PaddedNumbers(Sequence[str]):
+class _PaddedNumbers:
     """Fixed-width number strings, generated on demand."""
 
     def __init__(self, numbers: range, width: int) -> None:
@@ -160,19 +159,8 @@ class _PaddedNumbers(Sequence[str]):
         width = self._width
         return (str(number).zfill(width) for number in self._numbers)
 
-    @overload
-    def __getitem__(self, index: int) -> str: ...
-    @overload
-    def __getitem__(self, index: slice) -> Sequence[str]: ...
-    def __getitem__(self, index: int | slice) -> str | Sequence[str]:
-        if isinstance(index, slice):
-            return _PaddedNumbers(self._numbers[index], self._width)
-        return str(self._numbers[index]).zfill(self._width)
-
 
 def expand_host(text: str) -> tuple[list[str], int | None]:
     """Return the host names that `text` expands to, and the port if `text` has one. Raises HostRangeError."""
     name, port = split_port(text)
-    if "[" in name:
-        return expand_range(name), port
-    return [name], port
+    return expand_range(name), port

@@ -1,7 +1,7 @@
 """The limits on the size of a project's input, and the errors for exceeding them.
 
 Each limit is a setting of the same name. The defaults are about where a run needs 2 GB of memory. Like the view in
-`outside`, the limits are global to the process: otherwise they would have to be passed through every loader.
+`inputs`, the limits are global to the process: otherwise they would have to be passed through every loader.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Path tests that return False instead of raising if a path is too long, not accessible, or contains NUL.
 
 These functions always read the real disk. For files that a plan must record and an apply must replay, use the functions
-in `outside` instead.
+in `inputs` instead.
 """
 
 from __future__ import annotations

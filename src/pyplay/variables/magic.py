@@ -163,46 +163,26 @@ def _inventory_sources(scope: LookupContext) -> list[str]:
     return [source if "," in source else inputs.abspath(source) for source in sources]
 
 
-def _address(alias: str) -> Getter:
-    """Return a getter for the variable `alias`, falling back to the host's name (127.0.0.1 for implicit localhost)."""
-
-    def value(scope: LookupContext) -> Any:
-        alias_value = scope.find(alias)
-        if alias_value is not MISSING:
-            return alias_value
-        return "127.0.0.1" if scope.host is not None and scope.host.implicit else _as_trusted(scope.name)
-
-    return value
+def _alias(alias: str, fallback: Getter) -> Getter:
+    """Return a getter for the variable `alias`, which asks `fallback` if that is undefined."""
+    return lambda scope: fallback(scope) if (value := scope.find(alias)) is MISSING else value
 
 
-def _user(alias: str) -> Getter:
-    """Return a getter for the variable `alias`, falling back to the `remote_user` keyword and then to `--user`."""
-
-    def value(scope: LookupContext) -> Any:
-        alias_value = scope.find(alias)
-        if alias_value is not MISSING:
-            return alias_value
-        raw = scope.task.remote_user if scope.task is not None else None
-        raw = _as_trusted(scope.manager.options.user) if raw is None else raw
-        return MISSING if raw is None else _as_variable_value(raw)
-
-    return value
+def _address(scope: LookupContext) -> Any:
+    return "127.0.0.1" if scope.host is not None and scope.host.implicit else _as_trusted(scope.name)
 
 
-def _password(alias: str) -> Getter:
-    """Return a getter for the variable `alias`, falling back to the run's password, which is never templated."""
-
-    def value(scope: LookupContext) -> Any:
-        alias_value = scope.find(alias)
-        password = scope.manager.options.connection_password
-        return alias_value if alias_value is not MISSING or password is None else password
-
-    return value
+def _user(scope: LookupContext) -> Any:
+    """Return the `remote_user` keyword, or else `--user`."""
+    raw = scope.task.remote_user if scope.task is not None else None
+    raw = _as_trusted(scope.manager.options.user) if raw is None else raw
+    return MISSING if raw is None else _as_variable_value(raw)
 
 
-def _port(alias: str) -> Getter:
-    """Return a getter for the variable `alias`. As in ansible-core, it does not fall back to the `port` keyword."""
-    return lambda scope: scope.find(alias)
+def _password(scope: LookupContext) -> Any:
+    """Return the run's password, which is never templated."""
+    password = scope.manager.options.connection_password
+    return MISSING if password is None else password
 
 
 def _as_variable_value(raw: Any) -> Any:
@@ -285,14 +265,14 @@ HOST_MAGIC: dict[str, Getter] = {
 
 FALLBACKS: dict[str, Getter] = {
     "ansible_connection": _connection,
-    "ansible_host": _address("ansible_ssh_host"),
-    "ansible_ssh_host": _address("ansible_host"),
-    "ansible_user": _user("ansible_ssh_user"),
-    "ansible_ssh_user": _user("ansible_user"),
-    "ansible_port": _port("ansible_ssh_port"),
-    "ansible_ssh_port": _port("ansible_port"),
-    "ansible_password": _password("ansible_ssh_pass"),
-    "ansible_ssh_pass": _password("ansible_password"),
+    "ansible_host": _alias("ansible_ssh_host", _address),
+    "ansible_ssh_host": _alias("ansible_host", _address),
+    "ansible_user": _alias("ansible_ssh_user", _user),
+    "ansible_ssh_user": _alias("ansible_user", _user),
+    "ansible_port": lambda scope: scope.find("ansible_ssh_port"),  # as in ansible-core, not the `port` keyword
+    "ansible_ssh_port": lambda scope: scope.find("ansible_port"),
+    "ansible_password": _alias("ansible_ssh_pass", _password),
+    "ansible_ssh_pass": _alias("ansible_password", _password),
     "ansible_timeout": _timeout,
     "ansible_ssh_timeout": _timeout,
     "ansible_private_key_file": _key_file,

@@ -79,7 +79,6 @@ def write_document(path: Path, document: Any) -> None:
 
 def write_text(path: Path, text: str) -> None:
     """Write `text` to `path` atomically, unless the file already has that content."""
-    path.parent.mkdir(parents=True, exist_ok=True)
     if path.is_file() and path.read_bytes() == text.encode():
         return
     with _replacing(path) as stage:
@@ -88,7 +87,6 @@ def write_text(path: Path, text: str) -> None:
 
 def copy_file(source: Path, target: Path) -> None:
     """Copy a file to `target` atomically."""
-    target.parent.mkdir(parents=True, exist_ok=True)
     with _replacing(target) as stage:
         shutil.copyfile(source, stage)
 
@@ -105,6 +103,7 @@ def move_file(source: Path, target: Path) -> None:
 @contextmanager
 def _replacing(target: Path) -> Generator[Path]:
     """Yield a temporary file. If the block succeeds, the file replaces `target`. Otherwise it is removed."""
+    target.parent.mkdir(parents=True, exist_ok=True)
     fd, name = tempfile.mkstemp(prefix=_STAGE_PREFIX, dir=target.parent)
     stage = Path(name)
     try:
