@@ -27,3 +27,8 @@ def test_the_first_template_compiles_no_pattern_and_others_are_compiled_when_use
     done = subprocess.run([sys.executable, "-c", SCRIPT], capture_output=True, text=True, check=False)
     link = '<a href="https://www.example.com" rel="noopener">www.example.com</a>'
     assert done.stdout.splitlines() == ["[]", f"see {link}"], done.stderr
+
+
+def test_jinja_is_imported_once_for_the_controller_and_the_workers() -> None:
+    code = "import sys; from pyplay.executor.preload import load_shared; load_shared(); print('jinja2' in sys.modules)"
+    assert subprocess.check_output([sys.executable, "-c", code], text=True) == "True\n"

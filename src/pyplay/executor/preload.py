@@ -28,6 +28,9 @@ SHARED = (
     "pyplay.source.vault",
     "pyplay.plugins.adapters.user_plugins",
     "pyplay.variables.store",
+    "pyplay.playbook.keywords",
+    "pyplay.playbook.fields",
+    "pyplay.tasks.arguments",  # with Jinja and the templating
     "pyplay.executor.send_inputs",
     "pyplay.executor.inputs",
     "pyplay.executor.shared_tasks",
