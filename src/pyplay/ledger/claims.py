@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, names_to_watch, watched_groups
 from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
-from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
+from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
+
+    from pyplay.source.shapes import JsonObject
 
 _MAX_SECRET_NAMES = 300
 MANY_CLAIMS = 16
@@ -30,7 +32,7 @@ class Report:
     blob: bytes = b""
 
 
-def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
+def own_attributes(attributes: Attributes | None) -> dict[str, Any] | None:
     """Return `attributes` without `FILE_CONTENT`.
 
     A resource that is part of a file, such as a line, reports the digest of the whole file under that name.
@@ -96,7 +98,7 @@ def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerE
 
 
 def _without_drift(
-    entry: LedgerEntry, before: Mapping[str, Any] | None, after: Mapping[str, Any], watched: Collection[str]
+    entry: LedgerEntry, before: Attributes | None, after: Attributes, watched: Collection[str]
 ) -> Mapping[str, Any] | None:
     """Return the state `before` a change, with the recorded values instead of those that have drifted.
 
@@ -117,7 +119,7 @@ def _without_drift(
     return original
 
 
-def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Mapping[str, Any]) -> dict[str, Any]:
+def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: JsonObject) -> dict[str, Any]:
     """Return the undo data of a change to an adopted resource, without whatever would bring drift back.
 
     `previous` is the entry before the change, and `older` is its undo data.

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Key, LedgerEntry, Unreadable
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT, text_digest
+from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, text_digest
 from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ def watched_attributes(
     return tuple(sorted(kind_of(resource.id.kind).managed(names, resource, module, args)))
 
 
-def groups_of(attributes: Mapping[str, Any]) -> set[str]:
+def groups_of(attributes: Attributes) -> set[str]:
     """Return the supplementary groups in a user's `attributes`."""
     groups = attributes.get("groups")
     return set(map(str, groups)) if is_list(groups) else set()
@@ -57,7 +57,7 @@ def watched_groups(watched: Iterable[str]) -> set[str]:
     return {name.removeprefix(MEMBERSHIP) for name in watched if name.startswith(MEMBERSHIP)}
 
 
-def names_to_watch(attributes: Mapping[str, Any]) -> list[str]:
+def names_to_watch(attributes: Attributes) -> list[str]:
     """Return the names under which a claim may watch one of `attributes`."""
     return [*attributes, *(MEMBERSHIP + group for group in groups_of(attributes))]
 
@@ -67,7 +67,7 @@ def is_pinned(args: ModuleOptions) -> bool:
     return args.get("state") == "latest" or "version" in args or any("=" in str(value) for value in args.values())
 
 
-def drifted_attributes(entry: LedgerEntry, actual: Mapping[str, Any] | None) -> list[str]:
+def drifted_attributes(entry: LedgerEntry, actual: Attributes | None) -> list[str]:
     """Return the managed attributes whose `actual` values differ from those that were applied."""
     if entry.attributes is None or actual is None:
         return [] if entry.attributes is actual else [EXISTS]
@@ -92,7 +92,7 @@ def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str
 
 def is_put_back(
     entry: LedgerEntry,
-    actual: Mapping[str, Any] | None,
+    actual: Attributes | None,
     entries: Mapping[Key, LedgerEntry],
     arguments: Callable[[str], Mapping[str, Any] | None],
 ) -> bool:

@@ -20,7 +20,7 @@ from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.ledger.writer import Writer, store_undo_data
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
@@ -97,7 +97,7 @@ def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
 
 
 def notifying_claims(
-    ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], runs: Collection[str]
+    ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], runs: Collection[str]
 ) -> Iterable[Claim]:
     """Return the claims of the open intents whose tasks notify handlers, and whose resources have changed since."""
     return {
@@ -110,7 +110,7 @@ def notifying_claims(
     }.values()
 
 
-def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], runs: Iterable[str]) -> None:
+def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], runs: Iterable[str]) -> None:
     """Resolve the intents that `runs` left in `scope`. Record those that were carried out, and drop the others.
 
     `observed` holds the attributes that each resource has on the host now.
@@ -119,7 +119,7 @@ def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] 
         update(ledger, lambda run=run: _settle_run(ledger, scope, observed, run))
 
 
-def _settle_run(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], run: str) -> Transaction:
+def _settle_run(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], run: str) -> Transaction:
     document, entries = ledger.document(INTENT, scope), ledger.entries(scope)
     intents = read(ledger, document)
     run_intents = [record for record in intents if record.entry.run == run and record.entry.key in observed]
@@ -134,7 +134,7 @@ def _completed_changes(
     ledger: Ledger,
     intents: Sequence[ChangeRecord],
     entries: Mapping[Key, LedgerEntry],
-    observed: Mapping[Key, Mapping[str, Any] | None],
+    observed: Mapping[Key, Attributes | None],
 ) -> Iterator[Report]:
     """Yield a report for each resource whose intended change was carried out.
 
@@ -168,7 +168,7 @@ def _completed_changes(
 
 
 def _undo_data(
-    ledger: Ledger, first: ChangeRecord, matching: Sequence[ChangeRecord], after: Mapping[str, Any] | None
+    ledger: Ledger, first: ChangeRecord, matching: Sequence[ChangeRecord], after: Attributes | None
 ) -> dict[str, Any]:
     """Return the undo data of a recovered change.
 
@@ -181,13 +181,13 @@ def _undo_data(
     )
 
 
-def _differs(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> bool:
+def _differs(before: Attributes | None, after: Attributes | None) -> bool:
     if before is None or after is None:
         return before is not after
     return any(after.get(name, value) != value for name, value in before.items())
 
 
-def _matches_intent(intent: LedgerEntry, actual: Mapping[str, Any] | None, *, edited: bool) -> bool:
+def _matches_intent(intent: LedgerEntry, actual: Attributes | None, *, edited: bool) -> bool:
     """Whether the change that `intent` announces has produced the `actual` state, as far as anyone can tell.
 
     Files are written atomically, so type, target and content must match. A crash may have left the mode or owner unset,

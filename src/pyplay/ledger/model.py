@@ -19,11 +19,12 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from pyplay.source.shapes import JsonObject
+
 
 CONTROLLER = "localhost"
 """The scope of everything that runs over the local connection."""
@@ -125,8 +126,8 @@ class Claim:
     present: bool = True
     machine: str = ""
     binding: str = ""
-    route: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    lifecycle: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    route: JsonObject = field(default_factory=dict[str, Any])
+    lifecycle: JsonObject = field(default_factory=dict[str, Any])
     run: str = ""
     watched: tuple[str, ...] = ()
     implied: bool = False
@@ -187,8 +188,8 @@ class LedgerEntry:
 
     key: Key
     ownership: Ownership = Ownership.OBSERVED
-    attributes: Mapping[str, Any] | None = None
-    original: Mapping[str, Any] | None = None
+    attributes: Attributes | None = None
+    original: Attributes | None = None
     kept: str = ""
     needs: tuple[ResourceId, ...] = ()
     claims: tuple[Claim, ...] = ()
@@ -243,7 +244,7 @@ class ChangeRecord:
     change: Change
     entry: LedgerEntry
     previous: LedgerEntry | None = None
-    before: Mapping[str, Any] | None = None
+    before: Attributes | None = None
     kept: str = ""
 
 

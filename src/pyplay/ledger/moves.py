@@ -5,7 +5,7 @@ Users request moves with a play's `moved` keyword or with `pyplay ledger mv`. Ev
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
@@ -29,7 +29,7 @@ class Move(NamedTuple):
     new: str
 
 
-def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
+def move_of(old: object, new: object, origin: Origin | None = None) -> Move:
     """Parse a move from two names such as `host:web1` and `host:web2`. Raises PlaybookError."""
     (kind, _, source), (other, _, target) = (str.__str__(str(item)).partition(":") for item in (old, new))
     is_complete = all(name and "{{" not in name[:2] and (kind != "key" or ":" in name) for name in (source, target))
@@ -41,7 +41,7 @@ def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
     return move
 
 
-def moves_of(raw: Any, origin: Origin | None) -> list[Move]:
+def moves_of(raw: object, origin: Origin | None) -> list[Move]:
     """Return the moves of a play's `moved`. Raises PlaybookError."""
     if not is_list(raw) or not all(is_map(item) and set(item) == {"from", "to"} for item in raw):
         hint = "write `moved: [{from: 'host:old', to: 'host:new'}]`"

@@ -6,18 +6,16 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import ON_DESTROY
 from pyplay.ledger.resources.kept import is_original_lost
-from pyplay.ledger.resources.model import DIGESTS
+from pyplay.ledger.resources.model import DIGESTS, Attributes
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
 
 ENCRYPTED = "(sealed)"
 
 
-def attributes_of(entry: LedgerEntry, attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
+def attributes_of(entry: LedgerEntry, attributes: Attributes | None) -> dict[str, Any] | None:
     """Return `attributes` with the secret values hidden. Digests are hidden too, since they may reveal secrets."""
     hidden = {*entry.secret, *DIGESTS}
     if attributes is None:

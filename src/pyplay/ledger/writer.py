@@ -29,9 +29,10 @@ from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.source.shapes import JsonObject
 
 
 class EditChain:
@@ -59,9 +60,7 @@ class EditChain:
         return digest
 
 
-def store_undo_data(
-    codec: RowCodec, undo_data: Mapping[str, Any], secret: Sequence[str], transaction: Transaction
-) -> str:
+def store_undo_data(codec: RowCodec, undo_data: JsonObject, secret: Sequence[str], transaction: Transaction) -> str:
     """Add `undo_data` to `transaction`, and return its digest. If it is empty, add nothing and return ""."""
     if not undo_data:
         return ""

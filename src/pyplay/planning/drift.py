@@ -30,6 +30,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
+    from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
@@ -162,7 +163,7 @@ def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:
     return "its content cannot be read" if "content" in watched and "content" not in observed else ""
 
 
-def _with_drift_accepted(entry: LedgerEntry, observed: Mapping[str, Any] | None, names: Collection[str]) -> LedgerEntry:
+def _with_drift_accepted(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:
     """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
     if observed is not None and entry.attributes is not None and "type" not in names:
         observed = {**entry.attributes, **{name: observed[name] for name in names}}
@@ -179,7 +180,7 @@ def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
     return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others}
 
 
-def _describe_drift(entry: LedgerEntry, observed: Mapping[str, Any] | None, names: Sequence[str]) -> dict[str, Any]:
+def _describe_drift(entry: LedgerEntry, observed: Attributes | None, names: Sequence[str]) -> dict[str, Any]:
     if EXISTS in names:
         return {**_describe_resource(entry), "drift": "gone" if observed is None else "appeared", "attributes": []}
     applied, now = (attributes_of(entry, state) or {} for state in (entry.attributes, observed))

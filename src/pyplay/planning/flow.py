@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
+    from pyplay.source.shapes import JsonObject
 
     Watch = Callable[[Project, Console], None]  # records the run of a project in the history
 
@@ -65,7 +66,7 @@ class ApplyRequest:
     allow_newer: bool = False
 
 
-def plan(request: PlanRequest, caller: Caller) -> tuple[Mapping[str, Any], Console]:
+def plan(request: PlanRequest, caller: Caller) -> tuple[JsonObject, Console]:
     """Make a plan. Return its document, and the console on which to show it. Raises AuthorError."""
     with Remembering() as history:
         document, console = _plan(request, caller, partial(history.watch, kind="plan"))
@@ -74,7 +75,7 @@ def plan(request: PlanRequest, caller: Caller) -> tuple[Mapping[str, Any], Conso
         return document, console
 
 
-def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[Mapping[str, Any], Console]:
+def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObject, Console]:
     from pyplay.planning.predict import making  # noqa: PLC0415
 
     if request.out is None:  # a plan that is never applied needs no snapshot

@@ -26,7 +26,7 @@ APPLY_OPTIONS = (
 _OVERRIDABLE = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"})
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(APPLY_OPTIONS, *PLANNING_OPTIONS)
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAN | PLAYBOOK...")
 def command(**params: Any) -> int:

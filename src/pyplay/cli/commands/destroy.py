@@ -20,7 +20,7 @@ _PARALLELISM = o.option(
 )
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(STACK, [_PARALLELISM], *REVERT_OPTIONS)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:

@@ -21,7 +21,7 @@ DRIFT_OPTIONS = (
 _BECOME_PASSWORDS = o.BECOME_PASSWORDS  # only the passwords: the ledger records which user each task ran as
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(
     DRIFT_OPTIONS,
     OF_STACK,

@@ -41,12 +41,11 @@ if TYPE_CHECKING:
 
     Subcommand = Callable[..., None]
 
-_HELP = {"help_option_names": ["-h", "--help"]}
 _JSON = (o.option("--json", "as_json", is_flag=True, help="Write one JSON object per line."),)
 _KEYS = (*OF_STACK, click.argument("keys", nargs=-1, required=True, metavar="KEY..."))
 
 
-@click.group(context_settings=_HELP)
+@click.group(cls=o.Group)
 def command() -> None:
     """Inspect and correct the record of applied resources. No host is changed.
 
@@ -68,7 +67,7 @@ def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[
             with closing(open_ledger(project)) as ledger:
                 function(project, ledger, **{name: params[name] for name in params if name not in REQUEST_FIELDS})
 
-        return command.command(name, cls=o.Command, context_settings=_HELP)(o.shared(*options, WORKSPACE, o.VAULT)(run))
+        return command.command(name, cls=o.Command)(o.shared(*options, WORKSPACE, o.VAULT)(run))
 
     return decorate
 
@@ -207,7 +206,7 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
         raise LedgerError.of("no-lock", f"'{holder_id}' holds no lock", help=hint)
 
 
-@command.command("import", cls=o.Command, context_settings=_HELP)
+@command.command("import", cls=o.Command)
 @o.option("--only", multiple=True, metavar="KEY", help="Import only these resources.")
 @o.option("--own", is_flag=True, help="Treat them as created by pyplay, so that --prune and destroy remove them.")
 @o.shared(STACK, WORKSPACE, LOCK, o.INVENTORY, TAGS, o.FORKS, o.PROJECT, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)

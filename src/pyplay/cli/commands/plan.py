@@ -69,7 +69,7 @@ _REFUSED_OPTIONS = {
 }
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(OUTPUT_OPTIONS, *PLANNING_OPTIONS)
 @click.argument("playbooks", nargs=-1, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:

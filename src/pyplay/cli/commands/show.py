@@ -11,7 +11,7 @@ from pyplay.cli import options as o
 from pyplay.cli.tools.report_options import FORMAT, format_of, show
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(FORMAT, o.COMMON)
 @click.argument("path", metavar="PLAN")
 def command(*, path: str, verbose: int, **params: Any) -> int:

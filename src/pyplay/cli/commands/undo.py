@@ -10,7 +10,7 @@ from pyplay.cli import options as o
 from pyplay.cli.tools.ledger_options import REVERT_OPTIONS
 
 
-@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@click.command(cls=o.Command)
 @o.shared(*REVERT_OPTIONS)
 @click.argument("run", metavar="RUN")
 def command(**params: Any) -> int:

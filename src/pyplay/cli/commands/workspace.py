@@ -6,11 +6,12 @@ import shlex
 
 import click
 
+from pyplay.cli import options as o
 from pyplay.cli.commands import ledger
 from pyplay.diagnostics.errors import OptionsError
 
 
-@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(cls=o.Group)
 def command() -> None:
     """List the workspaces of the ledger.
 

@@ -12,7 +12,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Attributes, Change
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -79,7 +79,7 @@ def sources_of_implied(resources: Sequence[Resource]) -> tuple[ResourceId, ...]:
     return tuple(named[number * len(named) // count] for number in range(count))
 
 
-def merged_or_latest(merged: Mapping[str, Any], latest: Mapping[str, Any]) -> Mapping[str, Any]:
+def merged_or_latest(merged: Attributes, latest: Attributes) -> Mapping[str, Any]:
     """Return the attributes `merged` from several reports, or only the `latest` if the others have piled up."""
     return latest if len(repr(merged)) > len(repr(latest)) + _MAX_CARRIED else merged
 

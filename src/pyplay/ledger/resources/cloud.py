@@ -128,7 +128,7 @@ def value_at(data: Any, path: str) -> Any:
     return None
 
 
-def texts_at(data: Any, path: str) -> list[str]:
+def texts_at(data: object, path: str) -> list[str]:
     """Return the non-empty values at `path` as strings."""
     value = value_at(data, path)
     return [str.__str__(str(member)) for member in (value if is_list(value) else [value]) if member]
@@ -175,7 +175,7 @@ _SHAPES: dict[str, Callable[[Any], bool]] = {
 }
 
 
-def is_by_id_table(table: Any) -> bool:
+def is_by_id_table(table: object) -> bool:
     """Whether `table` is a valid `by_id` table."""
     return (
         is_map(table)

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import math
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.source.shapes import is_list, is_map
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from pyplay.source.shapes import JsonObject, is_list, is_map
 
 COUNTS = ("files", "directories", "bytes")
 
@@ -18,7 +15,7 @@ _MAX_ADDED, _MAX_NAME = 5, 200
 _UNITS = ("kB", "MB", "GB", "TB", "PB")
 
 
-def validate_contents(reported: Any) -> dict[str, Any] | None:
+def validate_contents(reported: object) -> dict[str, Any] | None:
     """Return the inventory from a host, or the list of what was `added` to it. Return None for anything else."""
     if not is_map(reported):
         return None
@@ -34,7 +31,7 @@ def validate_contents(reported: Any) -> dict[str, Any] | None:
     return {**counts, "since": since} if isinstance(since, float) and math.isfinite(since) else None
 
 
-def describe_contents(contents: Mapping[str, Any]) -> str:
+def describe_contents(contents: JsonObject) -> str:
     """Return a phrase such as `a directory with 3 files (1,200 bytes, 1.2 kB) and 1 subdirectory`."""
     files, directories, size = (contents[name] for name in COUNTS)
     if contents["complete"] and not (files or directories):

@@ -163,7 +163,7 @@ def _declarations(document: JsonObject) -> dict[str, Declaration]:
     return {str(module): declaration_of(module, table, _key_origin(tables, module)) for module, table in tables.items()}
 
 
-def declaration_of(module: str, table: Any, origin: Origin | None = None) -> Declaration:
+def declaration_of(module: str, table: object, origin: Origin | None = None) -> Declaration:
     """Validate the mapping `table` and return it as the declaration of `module`. Raises PlaybookError."""
     if not is_map(table) or "kind" not in table:
         raise _error(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")

@@ -51,7 +51,7 @@ def entry_of(resource: Resource) -> dict[str, Any]:
     }
 
 
-def resources_of(entries: Any) -> tuple[Resource, ...]:
+def resources_of(entries: object) -> tuple[Resource, ...]:
     """Return the resources that a host reported. Raises BadEntryError."""
     if not is_list(entries) or len(entries) > _MAX_RESOURCES:
         raise BadEntryError(f"they must be a list of at most {_MAX_RESOURCES}")
@@ -61,7 +61,7 @@ def resources_of(entries: Any) -> tuple[Resource, ...]:
     return resources
 
 
-def is_name(value: Any) -> bool:
+def is_name(value: object) -> bool:
     """Whether `value` can name a kind or an attribute."""
     return isinstance(value, str) and len(value) <= _MAX_NAME and value.isascii() and value.isidentifier()
 

@@ -30,11 +30,11 @@ import json
 from typing import TYPE_CHECKING, Any, TypeGuard
 
 from pyplay.ledger.resources.bounds import merged_or_latest
-from pyplay.ledger.resources.model import DIGESTS
-from pyplay.source.shapes import is_list, is_map
+from pyplay.ledger.resources.model import DIGESTS, Attributes
+from pyplay.source.shapes import JsonObject, is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Callable, Collection
 
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Transaction
@@ -48,7 +48,7 @@ _MAX_EDITS = 100
 _MAX_INLINE = 256  # characters
 
 
-def validate_undo_data(reported: Any) -> dict[str, Any]:
+def validate_undo_data(reported: object) -> dict[str, Any]:
     """Return the undo data from a host, dropping items with an unexpected name, type or size."""
     if not is_map(reported):
         return {}
@@ -68,14 +68,14 @@ def _is_text(value: Any) -> TypeGuard[str]:
     return isinstance(value, str) and not value.startswith(REFERENCE)
 
 
-def altered_attributes(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, Any]:
+def altered_attributes(before: Attributes | None, after: Attributes | None) -> dict[str, Any]:
     """Return the undo data for the attributes of an update."""
     if before is None or after is None or before == after:
         return {}
     return {"altered": {name: value for name, value in after.items() if before.get(name) != value}}
 
 
-def without_secrets(kept: Mapping[str, Any], secret: Collection[str]) -> dict[str, Any]:
+def without_secrets(kept: JsonObject, secret: Collection[str]) -> dict[str, Any]:
     """Return the part of the undo data that may be stored unencrypted.
 
     `secret` names the resource's secret attributes. File contents are always treated as secret.
@@ -88,7 +88,7 @@ def without_secrets(kept: Mapping[str, Any], secret: Collection[str]) -> dict[st
     return {**rest, "lost": lost} if lost else rest
 
 
-def has_lost_original(kept: Mapping[str, Any]) -> bool:
+def has_lost_original(kept: JsonObject) -> bool:
     """Whether the file's previous content or lines are unavailable, because they could not be decrypted."""
     return not {"content", "edits"}.isdisjoint(kept.get("lost", ()))
 
@@ -98,7 +98,7 @@ def is_original_lost(stored: bytes | None) -> bool:
     return stored is None or has_lost_original(json.loads(stored))
 
 
-def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
+def merge_undo_data(older: JsonObject, newer: JsonObject) -> dict[str, Any]:
     """Merge the undo data of two changes, so that it restores the state before the older one."""
     kept = {**newer, **older}
     if "written" in older and "content" not in older:  # pyplay created the file, so there is no content to restore
@@ -114,7 +114,7 @@ def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[
     return kept
 
 
-def with_references(codec: RowCodec, undo_data: Mapping[str, Any], transaction: Transaction) -> dict[str, Any]:
+def with_references(codec: RowCodec, undo_data: JsonObject, transaction: Transaction) -> dict[str, Any]:
     """Return `undo_data` with references in place of its long texts, which are added to `transaction`."""
 
     def refer_to(text: str) -> str:
@@ -126,7 +126,7 @@ def with_references(codec: RowCodec, undo_data: Mapping[str, Any], transaction: 
     return _map_texts(undo_data, refer_to)
 
 
-def with_texts(ledger: Ledger, undo_data: Mapping[str, Any]) -> dict[str, Any]:
+def with_texts(ledger: Ledger, undo_data: JsonObject) -> dict[str, Any]:
     """Reverse `with_references`. Raises LookupError if a text is missing or cannot be decrypted."""
 
     def read(text: str) -> str:
@@ -139,7 +139,7 @@ def with_texts(ledger: Ledger, undo_data: Mapping[str, Any]) -> dict[str, Any]:
     return _map_texts(undo_data, read)
 
 
-def _map_texts(undo_data: Mapping[str, Any], convert: Callable[[str], str]) -> dict[str, Any]:
+def _map_texts(undo_data: JsonObject, convert: Callable[[str], str]) -> dict[str, Any]:
     result = dict(undo_data)
     if isinstance(result.get("content"), str):
         result["content"] = convert(result["content"])

@@ -7,14 +7,15 @@ resources that have been applied.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from pyplay.source.shapes import JsonObject
 
 FILE_CONTENT = "file_content"
 """The attribute that holds the digest of the whole file, in a resource that is part of a file (such as a line).
@@ -23,6 +24,9 @@ The file's path is the first entry of the resource's `writes`.
 """
 DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
 """The attributes that hold SHA-1 digests. They are never shown, since a short secret can be guessed from one."""
+
+Attributes: TypeAlias = Mapping[str, Any]
+"""The state of a resource, such as its `mode` and `owner`. Where a resource does not exist, None takes its place."""
 
 
 def text_digest(text: str) -> str:
@@ -94,8 +98,8 @@ class Resource:
     id: ResourceId
     change: Change
     endpoint: str = ""
-    before: Mapping[str, Any] | None = None
-    after: Mapping[str, Any] | None = None
+    before: Attributes | None = None
+    after: Attributes | None = None
     unknown: tuple[str, ...] = ()
     moving: tuple[str, ...] = ()
     derived: tuple[str, ...] = ()
@@ -108,8 +112,8 @@ class Resource:
     secret: tuple[str, ...] = ()
     cause: str = ""
     implied: bool = False
-    kept: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    contents: Mapping[str, Any] | None = None
+    kept: JsonObject = field(default_factory=dict[str, Any])
+    contents: JsonObject | None = None
     members: str = ""
 
     @property

@@ -61,6 +61,6 @@ _SHAPES: dict[str, Callable[[Any], bool]] = {
 }
 
 
-def is_undo_table(table: Any) -> bool:
+def is_undo_table(table: object) -> bool:
     """Whether `table` is a valid `undo` table for a third-party module."""
     return is_map(table) and all(key in _SHAPES and _SHAPES[key](value) for key, value in table.items())

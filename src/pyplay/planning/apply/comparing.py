@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.steps import Plan, Step
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import JsonObject
     from pyplay.tasks.remote import TaskRemote
     from pyplay.tasks.task_run import TaskRun
 
@@ -119,7 +120,7 @@ class ComparisonRun:
         route = step.route or ({"ansible_connection": "local"} if machine == CONTROLLER else {})
         return DirectAccess(self._context, task, self._host, target).probing(route, environment)
 
-    def _is_planned_machine(self, machine: str, seen: Mapping[str, Any]) -> bool:
+    def _is_planned_machine(self, machine: str, seen: JsonObject) -> bool:
         """Whether a connection went where the plan's did. It may not, if a task has yet to set `ansible_host`."""
         basis = self._terms.plan.ledger
         planned = basis.machines.get(machine) if basis else None
@@ -169,7 +170,7 @@ class ComparisonRun:
             if inventory := inventory_of(each.resource, self._terms.planned_at):
                 wish["inventory"] = inventory
         keys, found = list(wishes), dict["ResourceId", "Resource"]()
-        seen: Mapping[str, Any] = {}
+        seen: JsonObject = {}
         for start in range(0, len(keys), _MAX_PER_CALL):
             finding = await examine(
                 remote, *observing_call(keys[start : start + _MAX_PER_CALL], wishes), Terms(identify=True)

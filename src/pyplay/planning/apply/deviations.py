@@ -267,7 +267,7 @@ def _holds_record(value: Any) -> bool:
     return is_map(value) or (is_list(value) and any(map(_holds_record, value)))
 
 
-def difference_line(name: str, planned: Any, now: Any, mask: Mask | None) -> str:
+def difference_line(name: str, planned: object, now: object, mask: Mask | None) -> str:
     """Say that the argument `name` differs. Values are shown only with a `mask`, and only where plans show them."""
     subject = "its free-form argument" if name == "_raw_params" else f"the option {name}"
     return f"{subject} {both_values(planned, now, mask) if mask and name in SUBJECTS else _DIFFERS}"

@@ -129,7 +129,9 @@ def _identity(member: Any) -> str:
     return next((str(member[key]) for key in _IDENTIFYING_KEYS if key in member), "") if is_map(member) else ""
 
 
-def differences_of(planned: Any, stored: Any, fresh: Any, mask: Callable[[str], str]) -> tuple[Difference, ...]:
+def differences_of(
+    planned: object, stored: object, fresh: object, mask: Callable[[str], str]
+) -> tuple[Difference, ...]:
     """Return how a result or a fact differs from the plan. `stored` is `fresh` with its volatile values pinned."""
     return tuple(
         Difference(path[:_MAX_PATH], *_shown(old, new, mask), is_volatile)
@@ -189,12 +191,12 @@ def _unnamed(_value: object) -> None:
     """Show a fact that the host did not report as null."""
 
 
-def both_values(planned: Any, now: Any, mask: Callable[[str], str]) -> str:
+def both_values(planned: object, now: object, mask: Callable[[str], str]) -> str:
     """Return a phrase such as `was 1 in the plan, but is now 2`."""
     return "was {} in the plan, but is now {}".format(*_shown(planned, now, mask))
 
 
-def flipped(condition: Any, *, holds_now: bool) -> str:
+def flipped(condition: object, *, holds_now: bool) -> str:
     """Return a line that says that `condition` no longer has its planned value."""
     return f"its condition `{condition}` {both_values(not holds_now, holds_now, str)}"
 
@@ -299,7 +301,7 @@ class Reread:
     def _changed(self, variable: str, planned: Any, stored: Any, fresh: Any) -> ChangedRead:
         return self.read._replace(variable=variable, differences=differences_of(planned, stored, fresh, self.mask))
 
-    def replacing(self, registered: Mapping[str, Any], result: ResultView) -> dict[str, Any]:
+    def replacing(self, registered: ResultView, result: ResultView) -> dict[str, Any]:
         """Return `registered`, which may also hold loop variables, with `result` in place of the stored result."""
         others = {key: value for key, value in registered.items() if key not in self.stored}
         return without_internal_keys({**result, **others})

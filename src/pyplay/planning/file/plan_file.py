@@ -15,9 +15,8 @@ from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.planning.model.records import Proposal
+    from pyplay.source.shapes import JsonObject
     from pyplay.source.user_key import Key
 
 
@@ -51,7 +50,7 @@ def read_proposal(path: str, key: Key | None) -> Proposal:
     return replace(_decode_entry(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
 
 
-def read_document(path: str, key: Key | None) -> Mapping[str, Any]:
+def read_document(path: str, key: Key | None) -> JsonObject:
     """Return only the document of the proposal saved at `path`. Raises AuthorError."""
     return _decode_entry(path, read_archive(path, key, ("document",))[0])
 

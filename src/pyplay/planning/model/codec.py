@@ -81,7 +81,7 @@ _RECORD_TAGS = {kind: tag for tag, kind in RECORDS.items()}
 _RECORDS = {**RECORDS, **{old: RECORDS[tag] for old, tag in TAGS_OF_0_1.items()}}
 
 
-def encode(value: Any, *, share_maps: bool = False) -> str:
+def encode(value: object, *, share_maps: bool = False) -> str:
     """Encode `value` as text. If `share_maps` is true, equal mappings are also written only once.
 
     Raises TypeError for an unsupported type.

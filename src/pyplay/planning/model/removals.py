@@ -16,7 +16,8 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.ledger.resources.model import Attributes, ResourceId
+    from pyplay.source.shapes import JsonObject
 
 
 class Disposition(StrEnum):
@@ -77,7 +78,7 @@ class Removal:
     fate: Disposition
     reason: str = ""
     rule: UndoRule = field(default_factory=UndoRule)
-    former: Mapping[str, Any] | None = None
+    former: Attributes | None = None
     kept: tuple[str, ...] = ()
     heir: Claim | None = None
     neighbours: Neighbours = NO_NEIGHBOURS
@@ -87,7 +88,7 @@ class Removal:
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
     diff: Mapping[str, Any] | None = None
-    contents: Mapping[str, Any] | None = None
+    contents: JsonObject | None = None
     evidence: str = ""
     handlers: tuple[tuple[str, str, str], ...] = ()
     unnotified: tuple[str, ...] = ()
@@ -177,7 +178,7 @@ class RemovalAnswer:
     complaints: tuple[str, ...] = ()
     halts: bool = False
     diff: Mapping[str, Any] | None = None
-    contents: Mapping[str, Any] | None = None
+    contents: JsonObject | None = None
 
 
 OWNER = "owner"

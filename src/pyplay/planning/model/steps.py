@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.replacements import Replacement
-    from pyplay.source.shapes import ModuleOptions, ResultView
+    from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
 
 WHOLE_TASK = -1
 """The `item` of a step that represents a whole loop whose items are unknown."""
@@ -112,19 +112,19 @@ class Step:
     reason: str = ""
     condition: str = ""
     decided_by: str = ""
-    answer: Mapping[str, Any] | None = None
+    answer: ResultView | None = None
     diffs: tuple[Mapping[str, Any], ...] = ()
     harmless: bool = False
     private: bool = False
     once: bool = False
     handler: bool = False
     open_ended: bool = False
-    lifecycle: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    lifecycle: JsonObject = field(default_factory=dict[str, Any])
     replacement: Replacement | None = None
     tainted: bool = False
     cut_off: bool = False
     detached: bool = False
-    route: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    route: JsonObject = field(default_factory=dict[str, Any])
     secret: bool = False
     result: ResultView | None = None
     unexpected_facts: tuple[str, ...] = ()

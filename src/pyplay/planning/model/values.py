@@ -40,7 +40,7 @@ def to_stored(value: Any) -> Any:
     return value if value is None or isinstance(value, (int, float)) else str(value)
 
 
-def is_known(value: Any) -> bool:
+def is_known(value: object) -> bool:
     """Whether `value` contains no `Pending` at any depth."""
     if isinstance(value, (str, int)):
         return True
@@ -51,7 +51,7 @@ def is_known(value: Any) -> bool:
     return not isinstance(value, Pending)
 
 
-def agrees(planned: Any, actual: Any) -> bool:
+def agrees(planned: object, actual: object) -> bool:
     """Whether `actual` matches `planned`. A `Pending` matches any value, and also a value removed by `omit`."""
     if isinstance(planned, Pending):
         return True

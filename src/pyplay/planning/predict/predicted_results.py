@@ -14,13 +14,11 @@ from pyplay.planning.model.forecast import OPAQUE, Forecast
 from pyplay.planning.record import traits
 from pyplay.planning.record.protocol import CERTAIN
 from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import is_map
+from pyplay.source.shapes import ResultView, is_map
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import ModuleOptions, Variables
@@ -65,7 +63,7 @@ class ResultShape:
         keys = traits_of(self.task.resolved_action).result_keys if self._is_command or not self.survives else ()
         return value.derived(members={**dict.fromkeys(keys, value), **known, **states})
 
-    def after(self, step: Step, args: ModuleOptions, answer: Mapping[str, Any], *, could_run: bool) -> Unknown:
+    def after(self, step: Step, args: ModuleOptions, answer: ResultView, *, could_run: bool) -> Unknown:
         """Return the predicted result of `step`.
 
         `answer` is the module's result in check mode. A value in it counts as known only if it repeats one of `args`,
@@ -115,13 +113,13 @@ def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -
     return predicted
 
 
-def altered_facts(current: Any, forecast: Forecast) -> list[str]:
+def altered_facts(current: object, forecast: Forecast) -> list[str]:
     """Return the names of the facts in `current` that the steps in `forecast` may change."""
     facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in (current if is_map(current) else ()))
     return [name for name, value in predicted_facts(facts, forecast).items() if value is not None]
 
 
-def fact_names_in(answer: Mapping[str, Any]) -> list[str]:
+def fact_names_in(answer: ResultView) -> list[str]:
     """Return the names of the facts in a module's `answer`, except that of the discovered interpreter."""
     facts = answer.get("ansible_facts")
     return [name for name in facts if not name.startswith("discovered_")] if is_map(facts) else []

@@ -19,7 +19,7 @@ from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.traits import interfering_task, is_read, is_really_skipped
-from pyplay.source.shapes import is_list, is_map
+from pyplay.source.shapes import ResultView, is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.predictions import LACKS, PossibleObjects
 
@@ -42,7 +42,7 @@ class Judgement:
 def judge(
     task: Task,
     args: ModuleOptions,
-    answer: Mapping[str, Any],
+    answer: ResultView,
     resources: Sequence[Resource],
     forecast: Forecast,
     *,
@@ -157,7 +157,7 @@ def recreated(resources: Iterable[Resource], forecast: Forecast) -> tuple[Resour
     return tuple(each.id for each in found if not each.endpoint and will_be_gone(each))
 
 
-def content_diffs(diff: Any) -> tuple[Mapping[str, Any], ...]:
+def content_diffs(diff: object) -> tuple[Mapping[str, Any], ...]:
     """Return those parts of a result's `diff` whose two sides differ."""
     parts: list[Any] = diff if is_list(diff) else [diff]
     differing = [part for part in parts if part and is_map(part) and part.get("before", 0) != part.get("after")]

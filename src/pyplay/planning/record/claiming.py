@@ -8,7 +8,7 @@ of a plain run need nothing more, so this module does not import the code that r
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import CONTROLLER
@@ -18,11 +18,9 @@ from pyplay.playbook.addresses import loop_key
 from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.source.shapes import JsonObject, ModuleOptions
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.parts import RemoteCall
 
@@ -51,7 +49,7 @@ class Claimant:
 
     def __init__(self, item: ItemRun) -> None:
         self._item, self.machine = item, ""
-        self.route: Mapping[str, Any] = {}
+        self.route: JsonObject = {}
 
     def key(self) -> str:
         """Return the text that identifies the loop item in plans and the ledger.

@@ -14,7 +14,7 @@ from pyplay.ledger.resources.cloud import ById, texts_at, value_at
 from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.ledger.resources.entries import BadEntryError, resources_of
 from pyplay.ledger.resources.kept import PLACE
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.planning.record.protocol import CANDIDATES, CERTAIN, IDS
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
@@ -208,7 +208,7 @@ class CloudCall:
         return self._table.actual(description, self._args)
 
     def _entry(
-        self, name: str, description: Any, after: Mapping[str, Any] | None, *, changes: bool = False, now: Any = None
+        self, name: str, description: Any, after: Attributes | None, *, changes: bool = False, now: Any = None
     ) -> dict[str, Any]:
         """Return the entry of a resource. `description` is from before the call, and `now` from after it."""
         before = None if description is None else self._state(description)

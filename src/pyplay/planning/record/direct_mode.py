@@ -20,7 +20,7 @@ from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.protocol import observing_call
 from pyplay.planning.record.routes import dialled, machine_identity_of
 from pyplay.playbook.model import Task
-from pyplay.source.shapes import Result, is_list
+from pyplay.source.shapes import JsonObject, Result, is_list
 from pyplay.source.text import Computed
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
@@ -143,7 +143,7 @@ class DirectAccess:
             block_vars=task.block_vars,
         )
 
-    async def identify(self, route: Mapping[str, Any]) -> Mapping[str, Any]:
+    async def identify(self, route: JsonObject) -> Mapping[str, Any]:
         """Return the identity of the machine that `route` leads to. Nothing from the ledger is sent for this.
 
         Later calls over `route` raise HostUnreachable if another machine would get them.
@@ -154,22 +154,22 @@ class DirectAccess:
             self._identified[dumps(route)] = remote.peer, finding.machine or machine_identity_of(remote.peer, {})
         return self._identified[dumps(route)][1]
 
-    def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
+    def __call__(self, route: JsonObject, *, check_mode: bool = False) -> Remote:
         """Return a Remote that uses the connection variables in `route`."""
         return self._remote(self._task, route, self._identified[dumps(route)][0], check_mode=check_mode)
 
-    def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
+    def again(self, route: JsonObject, recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
         """Return the Remote and the module arguments that repeat a call with the `recorded` arguments."""
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
         return self._remote(task, route, self._identified[dumps(route)][0], check_mode=check_mode), args
 
-    def probing(self, route: Mapping[str, Any], environment: Sequence[Any] = ()) -> TaskRemote:
+    def probing(self, route: JsonObject, environment: Sequence[Any] = ()) -> TaskRemote:
         """Return a Remote for check-mode calls that send nothing from the ledger, and so need no `identify`."""
         return self._remote(replace(self._task, environment=tuple(environment)), route, None, check_mode=True)
 
     def _remote(
-        self, task: Task, route: Mapping[str, Any], peer: Peer | None, *, check_mode: bool, target: str = ""
+        self, task: Task, route: JsonObject, peer: Peer | None, *, check_mode: bool, target: str = ""
     ) -> TaskRemote:
         play = self._context.plays[self._task.play_id]
         remote_request = RemoteRequest(
@@ -186,7 +186,7 @@ class DirectAccess:
         )
         return cast("TaskRemote", self._context.remote(remote_request))
 
-    async def _is_same_delegate(self, action: Mapping[str, Any], ledger: Ledger) -> bool:
+    async def _is_same_delegate(self, action: JsonObject, ledger: Ledger) -> bool:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
         remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
         if dialled((await remote.route())[0]) == action["dialled"]:
@@ -201,7 +201,7 @@ class DirectAccess:
         seen = await DirectAccess(self._context, self._task, self._host, claim.machine).identify(claim.route)
         return may_use(ledger.document(MACHINE, claim.machine).body, seen, key, claim)
 
-    async def act(self, action: Mapping[str, Any], ledger: Ledger) -> str:
+    async def act(self, action: JsonObject, ledger: Ledger) -> str:
         """Run a recorded action, and return its error message, or "". Its strings are not rendered again."""
         target = action["delegate"] or (action[OWNER][1].machine if OWNER in action else self._machine)
         try:

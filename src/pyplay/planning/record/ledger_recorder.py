@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import JsonObject
 
 _MAX_PENDING_REPORTS = 1000  # write once this many reports are pending
 _MAX_WRITE_DELAY = 0.5  # seconds
@@ -157,7 +158,7 @@ class LedgerRecorder(MachineTracker):
             self._disconnected |= silent
             self._intent_scopes.update(document.name for document in self._ledger.documents(INTENT))
 
-    def _queue_identity(self, name: str, seen: Mapping[str, Any]) -> None:
+    def _queue_identity(self, name: str, seen: JsonObject) -> None:
         """Queue a new machine identity. Only the first one under a name can replace the recorded machine."""
         if (key := (name, seen["binding"], seen["anchors"][0])) in self._identities:
             return

@@ -19,7 +19,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import belongs_to, bindings_of, is_other_machine, is_proven, updated
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.receipts import call_digest, portable_arguments
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.planning.record.attachments import LedgerNotes
 from pyplay.planning.record.routes import connection_variables_of
 from pyplay.startup.fork_safety import cached_property
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.recorded_ids import RecordedIds
     from pyplay.planning.record.rule_records import Records
     from pyplay.playbook.model import Play
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.source.shapes import JsonObject, ModuleOptions
     from pyplay.templating.secrets import SecretTexts
     from pyplay.templating.templar import Templar
 
@@ -113,7 +113,7 @@ class LedgerView:
     def note_machine(
         self,
         machine: str,
-        seen: Mapping[str, Any],
+        seen: JsonObject,
         connection: ConnectionOptions,
         secrets: SecretTexts,
         *,
@@ -258,7 +258,7 @@ def _still_in_effect(entry: LedgerEntry) -> Iterator[tuple[Claim, bool]]:
             later[name].add(claim.arguments)
 
 
-def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
+def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:
     """Return a hash of everything that the ledger stores about `claim`. If it is unchanged, no write is needed."""
     state = None if attributes is None else [attributes.get(name) for name in claim.watched]
     fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.connection.peer import Peer
     from pyplay.playbook.model import Task
+    from pyplay.source.shapes import JsonObject
     from pyplay.templating.scope import Scope
     from pyplay.templating.secrets import SecretTexts
 
@@ -90,13 +91,13 @@ def dialled(options: ConnectionOptions) -> str:
     return LOCAL if options.kind == "local" else route_anchor(options.address, way_digest(options))
 
 
-def machine_identity_of(peer: Peer, marks: Mapping[str, str]) -> Mapping[str, Any]:
+def machine_identity_of(peer: Peer, marks: Mapping[str, str]) -> JsonObject:
     """Return the machine identity of a machine that answered over `peer`. `marks` is what it has said about itself."""
     return _machine_identity(peer, marks.get("id", ""), marks.get("host_key", ""))
 
 
 @lru_cache(4096)
-def _machine_identity(peer: Peer, machine_id: str, quoted_key: str) -> Mapping[str, Any]:
+def _machine_identity(peer: Peer, machine_id: str, quoted_key: str) -> JsonObject:
     options, key = peer
     anchors = [dialled(options), *([digest_of("fingerprint", key.fingerprint)] if key else ())]
     return {

@@ -38,7 +38,7 @@ _CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
 _LINE_DIGEST = re.compile(r"#(line|edit):")
 
 
-def holds_secret(value: Any, secrets: SecretTexts) -> bool:
+def holds_secret(value: object, secrets: SecretTexts) -> bool:
     """Whether `value` contains a known secret, or a URL with credentials."""
     text = value if isinstance(value, str) else "\n".join(_texts(value))
     return bool(_CREDENTIALS.search(text)) or secrets.mask(text) != text

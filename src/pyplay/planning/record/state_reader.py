@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import DirectAccess
     from pyplay.source.shapes import ModuleOptions
@@ -60,7 +60,7 @@ class MachineState:
 
     machine: str
     is_replaced: bool = False
-    observed: dict[Key, Mapping[str, Any] | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
+    observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
@@ -262,7 +262,7 @@ def _add_probe_result(key: Key, probe: Mapping[ResourceId, Resource] | str, answ
 
 
 def _without_unrequested(
-    key: Key, observed: Mapping[str, Any] | None, calls: Sequence[Mapping[str, Any] | None]
+    key: Key, observed: Attributes | None, calls: Sequence[Mapping[str, Any] | None]
 ) -> Mapping[str, Any] | None:
     """Drop the attributes that none of `calls` sets. The claims of an older release may watch them nevertheless."""
     known = [args for args in calls if args is not None]

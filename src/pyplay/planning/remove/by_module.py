@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Unreadable
-from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import Call
 from pyplay.planning.record.examine import Finding, Terms, examine
@@ -38,7 +38,7 @@ class ModuleUndo:
     `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
     """
 
-    def __init__(self, removal: Removal, arguments: ModuleOptions, altered: Mapping[str, Any]) -> None:
+    def __init__(self, removal: Removal, arguments: ModuleOptions, altered: Attributes) -> None:
         self._removal, self._module = removal, module_of(removal.entry, removal.claim)
         rule, former, applied = removal.rule, removal.former or {}, removal.entry.attributes or {}
         self._expected = {name: applied[name] for name in rule.same if name in applied}
@@ -149,9 +149,7 @@ class ModuleUndo:
         return {}
 
 
-def _granted_groups(
-    former: Mapping[str, Any], applied: Mapping[str, Any], altered: Mapping[str, Any]
-) -> set[str] | None:
+def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes) -> set[str] | None:
     """Return the groups that pyplay has added a user to, or None if it may also have taken the user out of one.
 
     `altered` has all groups that the user had after the last change, including those that someone else had added.

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import heapq
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Sequence
 
     from pyplay.planning.model.removals import Removal
+    from pyplay.source.shapes import JsonObject
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
@@ -35,7 +36,7 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
     return needs - {resource, ResourceId("checkout", resource.identity)}
 
 
-def users_of(route: Mapping[str, Any]) -> list[ResourceId]:
+def users_of(route: JsonObject) -> list[ResourceId]:
     """Return the user accounts that a call runs as, given its connection and become variables."""
     return [ResourceId("user", route[name]) for name in ("ansible_user", "ansible_become_user") if name in route]
 

@@ -31,7 +31,7 @@ from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.outcomes import batch_of
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.render.removals_document import shown_reason
-from pyplay.source.shapes import is_list, is_map
+from pyplay.source.shapes import JsonObject, is_list, is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -39,6 +39,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import Remote
     from pyplay.ledger.model import Claim
+    from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import DirectAccess
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
@@ -272,13 +273,13 @@ def _users_in_control(claim: Claim) -> set[str]:
     return {claim.limited_user, claim.route.get("ansible_user", "")}
 
 
-def _other_creator(removal: Removal, kept: Mapping[str, Any]) -> str:
+def _other_creator(removal: Removal, kept: JsonObject) -> str:
     """Return the user who reported that pyplay created the resource, unless that user controls `removal` anyway."""
     user = kept.get("first_user", "")
     return "" if user in _users_in_control(removal.claim) else user
 
 
-def _may_be_set_id(attributes: Mapping[str, Any]) -> bool:
+def _may_be_set_id(attributes: Attributes) -> bool:
     """Whether a path with these attributes may be a setuid or setgid program."""
     mode = attributes.get("mode")
     return attributes.get("type") != "directory" and not (isinstance(mode, str) and re.fullmatch("0?1?[0-7]{3}", mode))
@@ -288,7 +289,7 @@ def _is_direct(removal: Removal) -> bool:
     return (removal.rule.remove if removal.fate is Disposition.REMOVE else removal.rule.restore) is True
 
 
-def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
+def _item(removal: Removal, kept: JsonObject) -> dict[str, Any]:
     """Return the description of a direct removal for the undo module. `kept` is the data saved for undoing it."""
     entry, former, applied = removal.entry, removal.former, removal.entry.attributes
     if entry.key.kind == "path" and applied is not None and "altered" in kept:
@@ -311,7 +312,7 @@ def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def outcome_of(answer: Any) -> RemovalAnswer:
+def outcome_of(answer: object) -> RemovalAnswer:
     """Validate and return the outcome that a host reported."""
     if not is_map(answer) or answer.get("status") not in list(Status):
         return RemovalAnswer(Status.FAILED, "the host's answer is not valid")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.resources.model import DIGESTS
+from pyplay.ledger.resources.model import DIGESTS, Attributes
 from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.source.shapes import is_list, is_map
 
@@ -86,7 +86,7 @@ def _texts(diffs: Sequence[Any], side: str) -> list[str]:
     return [diff[side] for diff in diffs if is_map(diff) and isinstance(diff.get(side), str)]
 
 
-def state_differences(planned: Mapping[str, Any], actual: Mapping[str, Any]) -> list[str]:
+def state_differences(planned: Mapping[str, Any], actual: Attributes) -> list[str]:
     """Return a line for each attribute that both states of a resource have, with different values."""
     return [
         f"{name} has changed since the plan" if name in DIGESTS else f"{name} was {old} in the plan, but is now {new}"

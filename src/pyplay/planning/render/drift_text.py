@@ -6,14 +6,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.planning.render.plan_text import format_value, pluralize
 from pyplay.planning.render.removals_text import host_names
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
 
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
@@ -38,7 +38,7 @@ def write_drift(document: JsonObject, output: Output) -> None:
     output.line(_summary(document))
 
 
-def _host_lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[tuple[str, str]]:
+def _host_lines(host: str, part: JsonObject, output: Output) -> Iterator[tuple[str, str]]:
     if part["status"] != "probed":
         yield f"    x {part['status']}: {part['reason']}", "error"
     for resource in part["drifted"]:
@@ -55,7 +55,7 @@ def _host_lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[
         yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
 
 
-def _resource_name(host: str, resource: Mapping[str, Any]) -> str:
+def _resource_name(host: str, resource: JsonObject) -> str:
     return f"{resource['kind']} {resource['id']}" + ("" if resource["scope"] == host else f" at {resource['scope']}")
 
 

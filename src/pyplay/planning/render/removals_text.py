@@ -100,11 +100,11 @@ def diff_lines(output: Output, text: str) -> Iterator[str]:
         yield " " * 8 + output.painted(printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else "")
 
 
-def _action_lines(output: Output, removal: Mapping[str, Any], event: str) -> Iterator[str]:
+def _action_lines(output: Output, removal: JsonObject, event: str) -> Iterator[str]:
     return (f"{output.painted(one_line(f'    ! {name}'), 'changed')}  [{event}]" for name in removal[event])
 
 
-def _format_attribute(attribute: Mapping[str, Any]) -> str:
+def _format_attribute(attribute: JsonObject) -> str:
     sides = [side for side in (attribute["before"], attribute["after"]) if side is not None]
     values = " -> ".join(side if side and isinstance(side, str) else json.dumps(side) for side in sides)
     return f"{attribute['name']}: {values or '(not shown)'}"
