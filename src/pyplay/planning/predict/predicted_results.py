@@ -72,7 +72,8 @@ class ResultShape:
         """
         task = self.task
         sure = step.settled and (self._is_command or step.harmless or not answer.get("skipped"))
-        is_tempfile = traits_of(task.resolved_action).name == "tempfile"
+        row = traits_of(task.resolved_action)
+        is_tempfile = row.name == "tempfile"
         changed = (self._is_command or is_tempfile or not step.harmless) if sure else None
         names = [key for key in ("dest", "path", "name") if step.settled and isinstance(args.get(key), str)]
         known = {key: answer[key] for key in names if answer.get(key) == args[key]}
@@ -81,7 +82,7 @@ class ResultShape:
             known |= _only(answer, answer[CERTAIN], Unknown(reason))
         if is_tempfile:
             known["path"] = Unknown(reason, defined=not self.survives, text=traits.TEMPORARY_PATH)
-        decides = could_run and step.harmless and not (traits.waits(task) or is_tempfile) and task.check_mode is None
+        decides = could_run and step.harmless and not (row.waits or is_tempfile) and task.check_mode is None
         return self.unknown(reason, task.label if decides else "", changed=changed, **known)
 
     @property

@@ -175,7 +175,7 @@ class ItemProbe:
         """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
         task, args = call.task, call.args
         if not traits.always_runs(task, args):
-            return traits.waits(task)
+            return traits_of(task.resolved_action).waits  # a plan never waits
         if unknown_in(args) is not None:
             return True
         if self.is_read_only_run or not traits.is_bare_command(task, args):

@@ -64,7 +64,7 @@ async def examined(
         return step
     try:
         with suppress(AuthorError, BecomeError, BlockingLookup, RunnerError):
-            if is_conditional and can_observe(item.task, item.arguments or {}):
+            if is_conditional and _can_observe(item.task, item.arguments or {}):
                 step = await _with_probes(step, probe)
             step = await _with_preview(step, probe, current, is_reached=is_reached)
     except HostUnreachable:
@@ -75,7 +75,7 @@ async def examined(
 async def _with_probes(step: Step, probe: ItemProbe) -> Step:
     item, claimant = probe.recorder.item, probe.recorder.claimant
     call = _call(probe, item.templar(), item.arguments or {}, diff=False)
-    probes = await observe(call, reads_source=not probe.journal.forecast(CONTROLLER).first)
+    probes = await _observe(call, reads_source=not probe.journal.forecast(CONTROLLER).first)
     if not probes:
         return step
     item.context.quota_of(item.host).keep(sum(cost_of_keeping(each.resources) for each in probes))
@@ -92,11 +92,11 @@ async def _with_preview(step: Step, probe: ItemProbe, current: CurrentValues, *,
         return step
     diff = not step.private and (item.task.diff is None or read_boolean(item.task.diff) is True)
     for templar, rendered in list(current.arguments(item, step.item)):
-        is_delicate = step.private or reaches_further(item.task, rendered)
+        is_delicate = step.private or _reaches_further(item.task, rendered)
         if is_delicate and not (is_reached and current.runs_in_check_mode(item, templar)):
             continue
-        if args := previewed_arguments(item.task, rendered):
-            resources, diffs = await preview(_call(probe, templar, args, diff=diff))
+        if args := _previewed_arguments(item.task, rendered):
+            resources, diffs = await _preview(_call(probe, templar, args, diff=diff))
             item.context.quota_of(item.host).keep(cost_of_keeping(resources))
             step = replace(step, preview=(*step.preview, *resources), diffs=(*step.diffs, *(diffs if diff else ())))
     return step
@@ -116,14 +116,14 @@ def _call(probe: ItemProbe, templar: Templar, args: ModuleOptions, *, diff: bool
     )  # fmt: skip
 
 
-def can_observe(task: Task, args: ModuleOptions) -> bool:
+def _can_observe(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` only manages files, and `args` say which."""
     is_known = bool(args) and unknown_in({**args, "content": None}) is None
     row = traits_of(task.resolved_action)
     return is_known and (row.whole_file or row.edits_file)
 
 
-async def observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
+async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
     """Probe `call`, which is in check mode, and return the module calls that succeeded. Raises HostUnreachable.
 
     `reads_source` allows `copy` to read its source on the controller, which is how it finds the files of a tree.
@@ -157,14 +157,14 @@ def may_have_preview(task: Task) -> bool:
     return row.may_manage and not (row.fence or row.name in _WITHOUT_PREVIEW)
 
 
-def reaches_further(task: Task, args: ModuleOptions) -> bool:
+def _reaches_further(task: Task, args: ModuleOptions) -> bool:
     """Whether a preview of `task` would run third-party code, or ask a server."""
     row = traits_of(task.resolved_action)
     names_url = not (row.exact_check or row.whole_file) and "://" in str(args)
     return row.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION) or row.moving_source or names_url
 
 
-def previewed_arguments(task: Task, args: ModuleOptions) -> dict[str, Any]:
+def _previewed_arguments(task: Task, args: ModuleOptions) -> dict[str, Any]:
     """Return the arguments with which to preview `task`, or {} if `args` allow no preview."""
     row = traits_of(task.resolved_action)
     known = {name: value for name, value in args.items() if name not in _OPTIONAL or unknown_in(value) is None}
@@ -173,7 +173,7 @@ def previewed_arguments(task: Task, args: ModuleOptions) -> dict[str, Any]:
     return {} if known.get("state") in ("restarted", "reloaded") else known
 
 
-async def preview(call: ActionCall) -> tuple[tuple[Resource, ...], tuple[Mapping[str, Any], ...]]:
+async def _preview(call: ActionCall) -> tuple[tuple[Resource, ...], tuple[Mapping[str, Any], ...]]:
     """Probe `call`, which is in check mode. Return its resources and diffs, or none if it fails.
 
     Raises HostUnreachable.

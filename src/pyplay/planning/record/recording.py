@@ -11,16 +11,17 @@ from contextlib import suppress
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, TypeAlias
 
+from pyplay.actions.base import ActionRefused
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
-from pyplay.ledger.model import ENVIRONMENT
+from pyplay.ledger.model import ENVIRONMENT, Key
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.model.steps import CONTROLLER, Call, Step, Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
-from pyplay.planning.record.claiming import Claimant, may_destroy
+from pyplay.planning.record.claiming import Claimant, machine_behind, may_destroy
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
-from pyplay.planning.record.protecting import check_unprotected
+from pyplay.planning.record.protection import destruction_of
 from pyplay.planning.record.protocol import CANDIDATES, IDS
 from pyplay.planning.record.secrecy import Secrecy, holds_secret
 from pyplay.planning.record.traits import never_changed
@@ -45,7 +46,9 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.planning.record.protection import Protections
     from pyplay.source.shapes import Result
+    from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
     from pyplay.templating.templar import Templar
 
@@ -412,3 +415,31 @@ class RecordedTask(TaskHooks):
         """Run and record `item`."""
         recorder = self._recorder.recorder_of(item)
         return recorder.run(self._parts(recorder), recorder.steps)
+
+
+async def check_unprotected(
+    context: TaskContext,
+    request: RemoteRequest,
+    call: RemoteCall,
+    protections: Callable[[str], Awaitable[Protections]],
+    *,
+    lifts: bool,
+) -> None:
+    """Raise ActionRefused if the call would remove a resource that `prevent_destroy` protects.
+
+    A plan normally checks that in advance. This covers plain runs, and the tasks that a plan could not predict.
+
+    `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
+    `protections` returns those of a scope, and `request` is that of the probe.
+    """
+    task, (connection, _) = request.task, await call.remote.route()
+    machine = machine_behind(connection, request.target)
+    # A built-in module changes only resources on `machine` itself. If none of those is protected, the call is safe.
+    if traits_of(task.resolved_action).name and not await protections(machine):
+        return
+    probe = await examine(context.remote(request), call.name, call.args, Terms())
+    for resource in filter(destruction_of, probe.resources):
+        key = Key(resource.endpoint or machine, *resource.id)
+        attempt = f"'{task.label}' would {destruction_of(resource)}"
+        for diagnostic in (await protections(key.scope)).against(key, attempt, lifts=lifts):
+            raise ActionRefused(f"{diagnostic.message}; {diagnostic.help}")

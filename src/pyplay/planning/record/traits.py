@@ -27,11 +27,6 @@ def is_read(task: Task) -> bool:
     return traits.shown == "facts" or traits.name == "ping" or task.resolved_action.endswith(("_info", "_facts"))
 
 
-def waits(task: Task) -> bool:
-    """Whether `task` waits for something, as `wait_for` does. A plan never waits."""
-    return traits_of(task.resolved_action).waits
-
-
 def always_runs(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command without `creates` or `removes`."""
     return traits_of(task.resolved_action).text == "command" and "creates" not in args and "removes" not in args
@@ -55,9 +50,9 @@ def never_changed(task: Task) -> bool:
 
 def is_harmless(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` changes nothing, judging by its module, or by `changed_when: false` on a command."""
-    if is_read(task) or waits(task) or task.check_mode is True or is_temporary(task, args):
-        return True
     traits = traits_of(task.resolved_action)
+    if is_read(task) or traits.waits or task.check_mode is True or is_temporary(task, args):
+        return True
     if traits.name == "uri" and "dest" not in args:
         method = args.get("method", "GET")
         return never_changed(task) or (isinstance(method, str) and method.upper() in ("GET", "HEAD", "OPTIONS"))

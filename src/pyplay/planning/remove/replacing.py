@@ -131,7 +131,7 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
         for number, step in enumerate(steps):
             if step.replacement is None:
                 continue
-            replacement = confirm_replacement(
+            replacement = _confirm_replacement(
                 step.replacement,
                 probed,
                 runs_actions=not step.lifecycle.get(CREATE_FIRST),
@@ -139,7 +139,7 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
             inside_another = replacement.forced and replacement.removes_first and not replacement.removals
             if inside_another and not removed_ids.issuperset(replacement.resources):
                 replacement = downgrade_to_reapply(replacement, "it is removed only together with its parent")
-            objections = list(check_replacement(step, replacement, rules))
+            objections = list(_check_replacement(step, replacement, rules))
             if objections and not replacement.sure:
                 replacement, objections = downgrade_to_reapply(replacement, f"it is protected by {RULE}"), []
             errors += objections
@@ -150,7 +150,7 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
     return replace(plan, hosts=hosts)
 
 
-def confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
+def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
     """Return `replacement` updated with `probed`, the results of trying its removals in check mode.
 
     A *forced* replacement recreates a resource under the same name. If it cannot remove everything, it removes nothing,
@@ -174,7 +174,7 @@ def _explain_kept(removal: Removal) -> str:
     return f"{describe(removal.entry)} is kept: {shown_reason(removal, removal.reason)}"
 
 
-def check_replacement(
+def _check_replacement(
     step: Step, replacement: Replacement, rules: Mapping[tuple[str, str, str, str], Any]
 ) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that `step` would remove.

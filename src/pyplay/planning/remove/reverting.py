@@ -60,19 +60,19 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
     """Revert every resource that a stack manages, and return the exit code. Raises AuthorError."""
     with _opened(request, caller, "destroy", auto_approve=auto_approve) as (project, console, ledger, history):
         stack, remover = stack_of(project), Remover(project, console, ledger)
-        with destroying(remover, stack, project_of(project), locks=not request.check) as removals:
+        with _destroying(remover, stack, project_of(project), locks=not request.check) as removals:
             notes = list(stack_notes(project, ledger, stack, removals))
             if not ledger.scopes(stack):
-                for line in (nothing_to_destroy(ledger, stack), *notes):
+                for line in (_nothing_to_destroy(ledger, stack), *notes):
                     remover.print_line(line)
                 return history.ended(0)
             probed = with_actions(naming_handlers(remover.probe(remover.spare_shared(removals), diff=request.diff)))
             code = _confirm(remover, probed, "destroy", notes, ask=not auto_approve)
-            return _ended(history, carry_out_destroy(remover, probed, stack) if code is None else code)
+            return _ended(history, _carry_out_destroy(remover, probed, stack) if code is None else code)
 
 
 @contextmanager
-def destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Generator[list[Removal]]:
+def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Generator[list[Removal]]:
     """Yield the removals that destroy `stack` of the project `owner`, not yet probed. Raises AuthorError.
 
     With `locks`, their scopes are locked within the block.
@@ -100,7 +100,7 @@ def destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gene
         yield removals
 
 
-def nothing_to_destroy(ledger: Ledger, stack: str) -> str:
+def _nothing_to_destroy(ledger: Ledger, stack: str) -> str:
     """Return the message for a stack without resources."""
     if is_new_workspace(ledger):
         return (
@@ -112,7 +112,7 @@ def nothing_to_destroy(ledger: Ledger, stack: str) -> str:
     return f"Nothing to destroy: the ledger has no resources for the stack {stack}{f'; {hint}' if hint else '.'}"
 
 
-def carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
+def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
     code = _remove(remover, removals, stack, "destroy") if removals else 0
     if not code:
@@ -257,9 +257,9 @@ def plan_destroy(project: Project, console: Console) -> Plan:
     with closing(open_ledger(project)) as ledger:
         project.check_limit()
         stack, remover = stack_of(project), Remover(project, console, ledger)
-        with destroying(remover, stack, project_of(project), locks=False) as decided:
+        with _destroying(remover, stack, project_of(project), locks=False) as decided:
             removals = remover.probe(remover.spare_shared(decided), diff=True)
-        notes = remover.notes() if ledger.scopes(stack) else (nothing_to_destroy(ledger, stack),)
+        notes = remover.notes() if ledger.scopes(stack) else (_nothing_to_destroy(ledger, stack),)
         notes += tuple(stack_notes(project, ledger, stack, decided))
         basis = Basis(
             lineage=ledger.lineage(),
@@ -281,10 +281,10 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
     with closing(open_ledger(project)) as ledger:
         _refuse(stale_reasons(plan, ledger, trusts_unchanged=False))
         remover = Remover(project, console, ledger)
-        with destroying(remover, basis.stack, basis.project, locks=True) as decided:
+        with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
             current = with_actions(remover.probe(remover.spare_shared(decided)))
             _refuse(_differences(plan.orphans.removals, current))
-            return carry_out_destroy(remover, plan.orphans.removals, basis.stack)
+            return _carry_out_destroy(remover, plan.orphans.removals, basis.stack)
 
 
 def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:

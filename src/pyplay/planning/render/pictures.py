@@ -87,8 +87,8 @@ def _play_pictures(
     by_graph: dict[Hashable, Picture] = {}
     for group, planned, hosts in _variants(analysis, plan, only):
         dependencies = [*flushes.notifications, *analysis.dependencies(group)]
-        steps = steps_by_task(analysis.tasks, planned)
-        draft = Draft(items, dependencies, {task: items_of(task, each) for task, each in steps.items()})
+        steps = _steps_by_task(analysis.tasks, planned)
+        draft = Draft(items, dependencies, {task: _items_of(task, each) for task, each in steps.items()})
         graph = build(draft)
         all_links = sorted({*group.links, *(link for host in hosts or [""] for link in links[host])})
         links.update(dict.fromkeys(hosts or [""], all_links))
@@ -149,7 +149,7 @@ def _strip_flushes(units: list[Unit]) -> list[Unit]:
     return units[explicit_indexes[0] : explicit_indexes[-1] + 1] if explicit_indexes else []
 
 
-def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step]]:
+def _steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step]]:
     """Return the steps of each task. An include gets the steps of all the tasks that it loads."""
     steps_by_prefix: defaultdict[str, list[Step]] = defaultdict(list)
     for step in plan.steps:
@@ -160,7 +160,7 @@ def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step
     return {task: steps_by_prefix[task.address] for task in tasks if task.address in steps_by_prefix}
 
 
-def items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
+def _items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
     """Return what is planned for each item of `task`, or for each task that it includes."""
     if is_include(task):
         return tuple(Item(f"> {step.name}{step.key}", _change(step)) for step in steps)
