@@ -45,6 +45,7 @@ nav:
       - reference/command-line.md
       - reference/settings.md
       - reference/python-api.md
+      - reference/differences.md
       - reference/modules.md
       - reference/variables-and-templates.md
       - reference/facts.md
@@ -55,6 +56,7 @@ nav:
       - reference/plugins.md
       - reference/plugin-compatibility.md
       - reference/resources.md
+      - reference/ledger.md
       - reference/plan-format.md
       - reference/playset-file.md
       - reference/mirror-protocol.md

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import os
-from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pytest
+from guides import differences
 from projects import ORACLE, needs_oracle
 from random_modules.compare import DOCUMENTED, verdict
 from random_modules.draw import POSIX, Draw, draw, modules, specifications, table
 from random_modules.runs import RUNS, Pair, environment
 from web import web
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 SAMPLE = ["blockinfile", "command", "copy", "file", "get_url", "lineinfile", "stat", "template", "unarchive"]
 
@@ -40,7 +43,7 @@ def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> Non
 
 
 def test_excused_differences_are_in_the_documentation() -> None:
-    page = (Path(__file__).parents[2] / "docs/guides/coming-from-ansible.md").read_text(encoding="utf-8")
+    page = differences()
     assert [each["row"] for each in DOCUMENTED if f"\n| {each['row']}" not in page] == []
 
 

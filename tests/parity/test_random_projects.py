@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 import yaml
+from guides import differences
 from projects import ORACLE, needs_oracle
 from random_projects.compare import first_difference, read
 from random_projects.documented import COURSE, DISPLAY, ONE_LINE, documented
@@ -54,7 +55,7 @@ def test_kinds_that_once_differed_agree(pair: Pair, kind: str) -> None:
 
 
 def test_excused_differences_are_in_the_documentation() -> None:
-    page = (HERE.parent.parent / "docs/guides/coming-from-ansible.md").read_text(encoding="utf-8")
+    page = differences()
     assert [row for row in (*COURSE, *DISPLAY, *ONE_LINE) if row not in page] == []
 
 

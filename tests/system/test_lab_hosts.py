@@ -449,6 +449,7 @@ def test_a_password_is_seen_in_no_process_and_no_output(lab, kind: str) -> None:
 
 
 def test_the_documentation_shows_the_matrix() -> None:
-    wanted = [f"| {row.what} | {row.result if row.result == WORKS else f'says: {row.result}'} |" for row in MATRIX]
+    wanted = [f"- {row.what}" for row in MATRIX if row.result == WORKS]
+    wanted += [f"| {row.what} | {row.result} |" for row in MATRIX if row.result != WORKS]
     part = DOCS.read_text("utf-8").partition("## Unusual hosts")[2].partition("\n## ")[0]
-    assert re.findall(r"^\| (?!what|---).*$", part, re.MULTILINE) == wanted, "\n".join(["it should be:", *wanted])
+    assert re.findall(r"^[-|] (?!these).*$", part, re.MULTILINE) == wanted, "\n".join(["it should be:", *wanted])

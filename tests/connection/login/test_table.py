@@ -6,6 +6,7 @@ import re
 import shutil
 import string
 import subprocess
+from collections import defaultdict
 from pathlib import Path
 
 import pytest
@@ -65,6 +66,19 @@ def test_letters_and_old_names_mean_keywords_of_the_table() -> None:
 
 
 def test_the_documentation_shows_the_table() -> None:
-    wanted = [f"| `{word}` | {way} | {how} |" for word, way, how in rows()]
-    found = [line for line in DOCS.read_text("utf-8").splitlines() if re.match(r"\| `(-\w|[A-Z]\w+)` \|", line)]
-    assert found == wanted, "\n".join(["the table should be:", *wanted])
+    """Options that are handled alike share a row. A letter stands beside the keyword that it sets."""
+    letters = defaultdict(list)
+    for word, _, how in rows():
+        keyword, _, value = how.partition(" ")
+        if word.startswith("-") and keyword.lower() in SSH_KEYWORDS:
+            letters[keyword].append(f"`{word}`" + (f" is {value}" if value else ""))
+    groups = defaultdict(list)
+    for word, way, how in rows():
+        if not (word.startswith("-") and how.split()[0] in letters):
+            groups[way, how].append(f"`{word}`" + (f" ({', '.join(letters[word])})" if word in letters else ""))
+    wanted = []
+    for way in dict.fromkeys(way for way, _ in groups):
+        wanted += [f"## {way.capitalize()}", "| options | notes |", "|---|---|"]
+        wanted += [f"| {', '.join(words)} | {how} |" for (other, how), words in groups.items() if other == way]
+    found = [line for line in DOCS.read_text("utf-8").splitlines() if line.startswith(("|", "## "))]
+    assert found == wanted, "\n".join(["the tables should be:", *wanted])

@@ -9,4 +9,4 @@ errors:
   - dpkg_selections: {name: no-such-package, selection: hold}
   - dpkg_selections: {name: tzdata, selection: "{{ 'kept' }}"}
 ignored:
-  - diff  # ansible-core has none: docs/guides/coming-from-ansible.md
+  - diff  # ansible-core has none: docs/reference/differences.md

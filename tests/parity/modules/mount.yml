@@ -12,4 +12,4 @@ errors:
   - mount: {path: /data, state: present, src: "{{ omit }}", fstype: xfs, fstab: "{{ d }}/fstab"}
   - mount: {path: /no/such/point, state: remounted, fstab: "{{ d }}/fstab"}
 ignored:
-  - diff  # ansible-core has none: docs/guides/coming-from-ansible.md
+  - diff  # ansible-core has none: docs/reference/differences.md

@@ -14,4 +14,4 @@ errors:
   - sysctl: {name: net.parity.one, value: "{{ omit }}", sysctl_file: "{{ d }}/sysctl.conf"}
   - sysctl: {name: "", value: "1", sysctl_file: "{{ d }}/sysctl.conf", reload: false}
 ignored:
-  - diff  # ansible-core has none: docs/guides/coming-from-ansible.md
+  - diff  # ansible-core has none: docs/reference/differences.md

@@ -1,6 +1,6 @@
 # Each entry excuses the differences that match `lines`, in the cases that match `case`. Both are regular expressions.
 # `case` is matched against "MODULE: OPTIONS after STATE ends with ANSIBLE-CORE'S MESSAGES".
-# `row` is the beginning of a row in docs/guides/coming-from-ansible.md.
+# `row` is the beginning of a row in the manual.
 - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}
 - {row: "`lineinfile`, `blockinfile` or `replace` on a file that", case: "^(lineinfile|blockinfile|replace): .*codec can't decode", lines: ''}
 - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent', lines: '\.diff\.after: |host: \[\] for \[(''\./t\.old[^'']*''(, )?)+\]$'}

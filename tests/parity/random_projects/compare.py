@@ -189,7 +189,7 @@ class Difference:
     host: str
     core: Any
     ours: Any
-    documented: str | None = None  # a quotation from its row in docs/guides/coming-from-ansible.md
+    documented: str | None = None  # a quotation from its row in the manual
 
     def __str__(self) -> str:
         return f"{self.kind} ({self.host})\n  core:   {self.core}\n  pyplay: {self.ours}"

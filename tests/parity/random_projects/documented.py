@@ -1,4 +1,4 @@
-"""Recognises the differences that docs/guides/coming-from-ansible.md lists; each is named by a quotation from its row.
+"""Recognises the differences that the manual lists; each is named by a quotation from its row.
 
 Differences in display are removed, and the comparison continues. A difference that changes the course of the run must be
 the earliest on any host, and the rest of the run is not compared.

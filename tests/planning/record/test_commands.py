@@ -5,13 +5,13 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-import subprocess
 import sys
 from contextlib import closing
 from pathlib import Path
 from typing import Any
 
 import pytest
+from guides import run_examples
 from ledger_rows import KEY, ledger_at
 from postgres import server
 
@@ -36,25 +36,13 @@ SECRETS = """
 """
 
 
-def test_the_examples_of_the_document_work(pyplay: Any) -> None:
-    environ = {**pyplay.environ, "PATH": f"{Path(sys.executable).parent}:{pyplay.environ['PATH']}"}
-    playbook, *scripts = re.findall(r"^```\w+\n(.*?)^```$", DOCUMENT.read_text(), re.MULTILINE | re.DOTALL)
-    pyplay.write({"site.yml": playbook})
-    for line in "".join(scripts).splitlines():
-        done = subprocess.run(
-            ["sh", "-c", line], cwd=pyplay.root, env=environ, capture_output=True, text=True, check=False
-        )
-        said = done.stdout + done.stderr
-        assert done.returncode == 0, (line, said)
-        assert all(piece in said for piece in line.partition("# ")[2].split(" … ")), (line, said)
-
-
 @pytest.mark.slow
 def test_the_commands_on_postgresql(pyplay: Any) -> None:
     with server() as url:
         pyplay.write({".pyplay/unused": ""})
         pyplay.environ["PYPLAY_LEDGER_URL"] = url
-        test_the_examples_of_the_document_work(pyplay)
+        environ = {**pyplay.environ, "PATH": f"{Path(sys.executable).parent}:{pyplay.environ['PATH']}"}
+        run_examples(DOCUMENT.read_text(), pyplay.root, environ)
         assert "changed=1" in pyplay("site.yml", PYPLAY_LEDGER="always").out
         assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
         assert pyplay("ledger", "mv", "stack:site.yml", "stack:new").code == 0

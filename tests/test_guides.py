@@ -1,0 +1,63 @@
+"""The examples of every guide work, in the project that `pyplay init` creates."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from guides import BLOCK, run_examples
+
+TOP = Path(__file__).parents[1]
+GUIDES = sorted((TOP / "docs/guides").glob("*.md"))
+START = """
+pyplay init .
+git init -q -b main && git add . && git -c user.name=A -c user.email=a@example.com commit -qm Start
+"""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("guide", GUIDES, ids=lambda path: path.stem)
+def test_the_examples_do_what_the_guide_shows(guide, tmp_path):
+    page, project = guide.read_text(), tmp_path / "project"
+    environ = {
+        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+        "HOME": str(tmp_path),
+        "TMPDIR": str(tmp_path),
+    }
+    project.mkdir()
+    subprocess.run(["sh", "-ec", START], cwd=project, env=environ, check=True)
+    (project / ".venv").symlink_to(sys.prefix)  # for the commands that are given in a checkout
+    (project / "examples").symlink_to(TOP / "examples")
+    with ExitStack() as stack:
+        if started := re.search(r"examples/embedded_hosts\.py ([^`]+)`", page):  # in another terminal
+            words = [sys.executable, "examples/embedded_hosts.py", *started[1].split(), "--until-eof"]
+            hosts = stack.enter_context(
+                subprocess.Popen(words, cwd=project, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            )
+            assert hosts.stdout.readline() == "ready\n"
+        run_examples(page, project, environ)
+
+
+@pytest.mark.parametrize("guide", GUIDES, ids=lambda path: path.stem)
+def test_no_example_hides_in_an_indented_block(guide):
+    assert re.findall(r"\n\n {4}.*", BLOCK.sub("", guide.read_text())) == []
+
+
+@pytest.mark.parametrize(
+    "block",
+    [
+        "sh\nfalse\ntrue",
+        "console\n$ true  # exits with 2",
+        "console\n$ echo a\nb",
+        "yaml\na: b",
+        "text\npyplay site.yml",
+    ],
+)
+def test_a_wrong_example_is_found(block, tmp_path):
+    with pytest.raises(AssertionError):
+        run_examples(f"```{block}\n```", tmp_path, os.environ)
