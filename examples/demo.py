@@ -40,9 +40,12 @@ def pyplay(directory: Path, title: str, *words: str, code: int = 0) -> str:
 
 
 def plan_and_apply(directory: Path, inventory: str, site: str) -> None:
-    """Apply a saved plan; then spoil a file, find that as drift, and put it back."""
+    """Apply a saved plan; then spoil a file, find that as drift, and put it back.
+
+    This uses one host. All are really this machine, and a ledger should know a machine under one name.
+    """
     plan = str(directory / "site.plan")
-    planning = ("plan", "-i", inventory, site, "-e", "max_clients=500", "-o", plan)
+    planning = ("plan", "-i", inventory, site, "--limit", "demo1", "-e", "max_clients=500", "-o", plan)
     pyplay(directory, "see a change first", *planning)
     pyplay(directory, "apply it", "apply", plan)
     spoiled = min(directory.rglob("style.css"))

@@ -47,6 +47,6 @@
         dest: "{{ ansible_facts.env.HOME }}/site/peers.txt"
         content: |
           {% for host in groups.all %}
-          {{ host }} python={{ hostvars[host].ansible_facts.python_version }}
+          {{ host }} {{ hostvars[host].ansible_host | default(host) }}:{{ hostvars[host].ansible_port | default(22) }}
           {% endfor %}
         mode: "0644"

@@ -47,3 +47,13 @@ def test_a_scenario_is_planned_and_applied_as_expected(pyplay: Any, title: str) 
     applied = pyplay("apply", "x.plan")
     assert applied.code == (2 if planned.code else 0), applied.out + applied.err
     assert files_in(directory) == scenario["after"]
+
+
+@pytest.mark.parametrize(("path", "src"), [("current", "new"), ("d/current", "../new"), ("d/current", "../alias/new")])
+def test_a_link_may_move_to_a_target_that_an_earlier_task_creates_however_that_is_spelt(pyplay, path, src):
+    tasks = f"[file: {{path: new, state: directory}}, file: {{path: {path}, src: {src}, state: link}}]"
+    pyplay.write({"site.yml": f"- {{hosts: localhost, gather_facts: false, tasks: {tasks}}}", "d/old": ""})
+    (pyplay.root / "alias").symlink_to(".")
+    (pyplay.root / path).symlink_to(pyplay.root / "d/old")
+    assert pyplay("apply", "site.yml", "--auto-approve").code == 0
+    assert (pyplay.root / path).resolve() == pyplay.root / "new"

@@ -73,6 +73,8 @@ class SurveyedRun:
         if not result.get("failed"):
             self.survey.revise(self.targets, result)
         elif check and LACKS in result:
+            if result[LACKS][0] == "path":  # a plan knows the paths of earlier tasks by their identities
+                result[LACKS] = ["path", self.survey.paths.real(result[LACKS][1])]
             self.survey.revise_for_missing(self.targets, result)
         for target in self.targets if check and self.module.terms.get("measure") else ():
             if target.wanted is None and target.identity + "/" in target.writes:
