@@ -211,7 +211,10 @@ ALLOWED = {
     ("src/pyplay/remote/child.py", "open to write"): "made anew, in the call's own directory",
     ("src/pyplay/remote/module_utils/resources/settings_files.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("src/pyplay/remote/module_utils/examining/wrapper.py", "os.mkdir"): "made anew, in the call's own directory",
-    ("src/pyplay/remote/module_utils/resources/sysctl.py", "open to write"): "in /proc/sys, where nobody can put a link",
+    (
+        "src/pyplay/remote/module_utils/resources/sysctl.py",
+        "open to write",
+    ): "in /proc/sys, where nobody can put a link",
     ("src/pyplay/remote/module_utils/pinning.py", "os.lchown"): "in a tmpfs that only this mount namespace has",
     ("src/pyplay/remote/module_utils/staging.py", "os.utime"): "a descriptor",
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
