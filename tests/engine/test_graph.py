@@ -130,11 +130,16 @@ BLOCK = """
     ({"a": "ignored"}, "ae bc w d", False),
     ({"b": {"word": "failed", "halts": True}}, "ae bc", True),
     ({"e": {"word": "failed", "halts": True}}, "ae", True),
-    ({"a": [WorkerLost(tuple(("h", n) for n in range(99)), "killed")], "e": [WorkerLost((), "")]}, "ae", True),
 ])  # fmt: skip
 def test_rescue_and_always_hold_for_what_is_inside(stage: Stage, answers: Any, expected: str, *, failed: bool) -> None:
     assert waves(stage, BLOCK, answers) == expected
     assert bool(stage.ran.failed_hosts.failed) is failed
+
+
+def test_a_host_whose_worker_is_lost_is_unreachable(stage: Stage) -> None:
+    lost = WorkerLost(tuple(("h", n) for n in range(99)), "killed")
+    assert waves(stage, BLOCK, {"a": [lost], "e": [WorkerLost((), "")]}) == "ae"
+    assert stage.ran.stats.frozen()["h"].unreachable == 1
 
 
 def test_a_host_is_unreachable_once(stage: Stage) -> None:

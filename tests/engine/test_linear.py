@@ -176,15 +176,15 @@ class TestMaxFailPercentage:
         assert stage.trace == ["f:ab", "mend:a", "after:ab"]
 
 
-def test_a_lost_worker_fails_its_hosts_and_the_others_continue(stage: Any) -> None:
+def test_the_hosts_of_a_lost_worker_are_unreachable_and_not_rescued(stage: Any) -> None:
     def script(host: str, task: Any) -> Any:
         if (task.name, host) == ("one", "b"):
             return [WorkerLost((("b", task.id),), "killed by signal 9")]
         return "ok"
 
-    stage.run(["one", "two"], "a b c", script)
-    assert stage.trace == ["one:abc", "two:ac"]
-    assert stage.figures("b") == "failed=1"
+    stage.run([stage.build.block("one", rescue=["mend"], always=["tidy"]), "two"], "a b c", script)
+    assert stage.trace == ["one:abc", "tidy:ac", "two:ac"]
+    assert stage.figures("b") == "unreachable=1"
 
 
 def test_play_hosts_are_updated_when_a_host_drops_out(stage: Any) -> None:

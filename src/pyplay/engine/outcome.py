@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.contract.messages import TaskResult
+from pyplay.contract.outcome import unreachable
 from pyplay.contract.values import author_failure as error_result
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.contract.executor import WorkerLost
@@ -21,8 +21,12 @@ def failure(task: Task, host: str, message: str, *, name: str = "") -> TaskResul
 
 
 def worker_failure(task: Task, host: str, lost: WorkerLost) -> TaskResult:
-    """Return the result of `task` on a host whose worker died."""
-    return replace(failure(task, host, f"outcome unknown; {lost.reason}"), in_doubt=True)
+    """Return the result of `task` on a host whose worker is lost.
+
+    Its command may still be running, so the host is unreachable, and no `rescue` or `always` runs beside that command.
+    """
+    result = unreachable(f"outcome unknown; {lost.reason}")
+    return TaskResult(host=host, task_id=task.id, result=result, unreachable=True, name=task.name or "", in_doubt=True)
 
 
 def author_failure(task: Task, host: str, error: AuthorError) -> TaskResult:
