@@ -1,9 +1,9 @@
-"""A throw-away cluster for demonstrations and tests: Redis and Celery workers on loopback, with new certificates.
+"""A throw-away cluster for demonstrations and tests: a broker and Celery workers on loopback, with new certificates.
 
-    python examples/local_cluster.py [--dir .demo/cluster] [--workers 2]
+    python examples/local_cluster.py [--dir .demo/cluster] [--workers 2] [--broker rabbitmq]
 
-Prints the URL for `--executor`, and runs until Ctrl-C. It needs `redis-server` and `pyplay[cluster]`. The
-certificates and the logs are in the directory.
+Prints the URL for `--executor`, and runs until Ctrl-C. It needs `pyplay[cluster]`, and `redis-server` or
+`rabbitmq-server`. The certificates and the logs are in the directory.
 """
 
 from __future__ import annotations
@@ -34,9 +34,19 @@ from pyplay.executor.cluster.server import Server
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from redis import Redis
-
 START_SECONDS = 120
+RABBITMQ_CONF = """
+listeners.tcp = none
+listeners.ssl.default = {address}:{port}
+ssl_options.cacertfile = {directory}/ca.pem
+ssl_options.certfile = {directory}/server.pem
+ssl_options.keyfile = {directory}/server.key
+ssl_options.verify = verify_peer
+ssl_options.fail_if_no_peer_cert = true
+loopback_users = none
+log.console = true
+log.file = false
+"""
 
 
 def write_certificates(directory: Path, address: str) -> None:
@@ -74,28 +84,27 @@ def write_certificates(directory: Path, address: str) -> None:
 class LocalCluster:
     """Starts and stops the processes. The server listens on a free port of `address`."""
 
-    def __init__(self, directory: Path, address: str = "127.0.0.1") -> None:
-        self.directory, self.address = directory.absolute(), address
+    def __init__(self, directory: Path, address: str = "127.0.0.1", broker: str = "redis") -> None:
+        self.directory, self.address, self.broker = directory.absolute(), address, broker
         self.directory.mkdir(parents=True, exist_ok=True)
         write_certificates(self.directory, address)
-        with socket.create_server((address, 0)) as probe:
-            self.port: int = probe.getsockname()[1]
+        self.port = _free_port(address)
         self.url = self.url_of("controller")
-        self.server: subprocess.Popen[bytes] | None = None
+        self.servers: dict[str, subprocess.Popen[bytes]] = {}
         self.workers: dict[str, subprocess.Popen[bytes]] = {}
 
     def url_of(self, side: str) -> str:
         """Return the URL with the certificate of `side`: `controller` or `worker`."""
         names = {"ssl_ca_certs": "ca.pem", "ssl_certfile": f"{side}.pem", "ssl_keyfile": f"{side}.key"}
         query = urlencode({name: self.directory / file for name, file in names.items()}, safe="/")
-        return f"rediss://{self.address}:{self.port}?{query}"
-
-    def client(self) -> Redis:
-        """Return a client of the server."""
-        return Server.of(self.url).client()
+        return f"{'rediss' if self.broker == 'redis' else 'amqps'}://{self.address}:{self.port}?{query}"
 
     def start_server(self, *more: str) -> None:
-        """Start Redis, with `more` options, and wait until it listens."""
+        """Start the broker, and wait until it listens. `more` are options of Redis, or lines of rabbitmq.conf."""
+        (self._start_redis if self.broker == "redis" else self._start_rabbitmq)(more)
+        self._wait(self.servers, lambda: _listens(self.address, self.port))
+
+    def _start_redis(self, more: Sequence[str]) -> None:
         if not shutil.which("redis-server"):
             raise SystemExit("redis-server is not installed: apt install redis-server, or brew install redis")
         words = [
@@ -103,19 +112,40 @@ class LocalCluster:
             *("--tls-auth-clients", "yes", "--tls-ca-cert-file", "ca.pem", "--protected-mode", "no"),
             *("--tls-cert-file", "server.pem", "--tls-key-file", "server.key", "--save", "", *more),
         ]
-        self.server = self._start("server", words, {})
+        self.servers["server"] = self._start("server", words, {})
 
-        def listens() -> bool:
-            with socket.socket() as probe:
-                return probe.connect_ex((self.address, self.port)) == 0
-
-        self._wait({"server": self.server}, listens)
+    def _start_rabbitmq(self, more: Sequence[str]) -> None:
+        """Erlang's port mapper and distribution port are private, and on loopback."""
+        if not (program := rabbitmq_program()):
+            raise SystemExit("rabbitmq-server is not installed: apt install rabbitmq-server, or brew install rabbitmq")
+        top, mapper = self.directory / "rabbitmq", _free_port("127.0.0.1")
+        top.mkdir(exist_ok=True)
+        lines = RABBITMQ_CONF.format(address=self.address, port=self.port, directory=self.directory).splitlines()
+        by_key = {line.partition(" ")[0]: f"{line}\n" for line in (*lines, *more)}
+        (top / "rabbitmq.conf").write_text("".join(by_key.values()))
+        self.servers["epmd"] = self._start("epmd", ["epmd", "-address", "127.0.0.1", "-port", str(mapper)], {})
+        self._wait(self.servers, lambda: _listens("127.0.0.1", mapper))
+        erlang = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1} +sbwt none +sbwtdcpu none +sbwtdio none"
+        environment = {
+            "HOME": str(top),
+            "ERL_EPMD_ADDRESS": "127.0.0.1",
+            "ERL_EPMD_PORT": str(mapper),
+            "RABBITMQ_NODENAME": "pyplay@localhost",
+            "RABBITMQ_DIST_PORT": str(_free_port("127.0.0.1")),
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": erlang,
+            "RABBITMQ_CONF_ENV_FILE": str(top / "rabbitmq-env.conf"),
+            "RABBITMQ_CONFIG_FILE": str(top / "rabbitmq.conf"),
+            "RABBITMQ_ENABLED_PLUGINS_FILE": str(top / "enabled_plugins"),
+            "RABBITMQ_MNESIA_BASE": str(top),
+            "RABBITMQ_LOG_BASE": str(top),
+        }
+        self.servers["server"] = self._start("server", [program], environment)
 
     def start_worker(self, name: str, *more: str, prefix: Sequence[str] = (), **environment: str) -> None:
         """Start a worker with `more` options, through the command `prefix`."""
         words = [*prefix, sys.executable, "-m", "celery", "-A", "pyplay.executor.cluster.app", "worker"]
         own = {"PYPLAY_EXECUTOR": self.url_of("worker"), "PYPLAY_WORKER_FILES": str(self.directory)}
-        options = ["--hostname", f"{name}@local", "--concurrency", "1", "--loglevel", "info", "--without-mingle", *more]
+        options = ["--hostname", f"{name}@local", "--concurrency", "1", "--loglevel", "info", *more]
         self.workers[name] = self._start(name, [*words, *options], own | environment)
 
     def wait_for_workers(self) -> None:
@@ -133,10 +163,9 @@ class LocalCluster:
         _kill(self.workers.pop(name))
 
     def kill_server(self) -> None:
-        """Kill Redis."""
-        if self.server is not None:
-            _kill(self.server)
-            self.server = None
+        """Kill the broker."""
+        while self.servers:
+            _kill(self.servers.popitem()[1])
 
     def close(self) -> None:
         """Kill everything."""
@@ -165,6 +194,21 @@ class LocalCluster:
             time.sleep(0.1)
 
 
+def rabbitmq_program() -> str | None:
+    """Return RabbitMQ's own start script. The one that Debian puts on the PATH would switch to another user."""
+    return shutil.which("rabbitmq-server", path=f"/usr/lib/rabbitmq/bin:{os.environ.get('PATH', '')}")
+
+
+def _free_port(address: str) -> int:
+    with socket.create_server((address, 0)) as probe:
+        return probe.getsockname()[1]
+
+
+def _listens(address: str, port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex((address, port)) == 0
+
+
 def _kill(process: subprocess.Popen[bytes]) -> None:
     with suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGKILL)
@@ -172,14 +216,17 @@ def _kill(process: subprocess.Popen[bytes]) -> None:
 
 
 @contextmanager
-def local_cluster(directory: Path, workers: int = 0, address: str = "127.0.0.1") -> Generator[LocalCluster]:
+def local_cluster(
+    directory: Path, workers: int = 0, address: str = "127.0.0.1", broker: str = "redis"
+) -> Generator[LocalCluster]:
     """Run a cluster during the block. Its `workers` are called w1, w2 and so on."""
-    cluster = LocalCluster(directory, address)
+    cluster = LocalCluster(directory, address, broker)
     try:
         cluster.start_server()
         for number in range(1, workers + 1):
             cluster.start_worker(f"w{number}")
-        cluster.wait_for_workers()
+        if workers:
+            cluster.wait_for_workers()
         yield cluster
     finally:
         cluster.close()
@@ -190,10 +237,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description="Run a throw-away cluster on loopback.")
     parser.add_argument("--dir", default=".demo/cluster", type=Path)
     parser.add_argument("--workers", default=2, type=int)
+    parser.add_argument("--broker", default="redis", choices=("redis", "rabbitmq"))
     options = parser.parse_args()
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
-    with suppress(KeyboardInterrupt), local_cluster(options.dir, options.workers) as cluster:
+    with suppress(KeyboardInterrupt), local_cluster(options.dir, options.workers, broker=options.broker) as cluster:
         print(f"export PYPLAY_EXECUTOR='{cluster.url}'")
         for name, process in cluster.workers.items():
             print(f"# {name} has the pid {process.pid}", flush=True)

@@ -11,6 +11,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+from starts import PYPLAY
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
 _NAMESPACE = ("unshare", "--user", "--map-root-user", "--mount")
@@ -26,21 +27,22 @@ def start_worker(cluster, name, hidden, *options, prefix=(), **environment):
     script = 'mount -t tmpfs none "$0" && exec "$@"'
     hiding = (*_NAMESPACE, "sh", "-c", script, str(hidden)) if _has_namespaces() else ()
     own = {"HOME": str(cluster.directory), "TZ": "XXX-7", "SIDE": name, "SSH_AUTH_SOCK": ""}
-    cluster.start_worker(name, "--without-gossip", *options, prefix=(*prefix, *hiding), **own | environment)
+    cluster.start_worker(name, *options, prefix=(*prefix, *hiding), **own | environment)
 
 
 @contextmanager
-def cluster_with(hidden, address="127.0.0.1", **workers):
+def cluster_with(hidden, address="127.0.0.1", broker="redis", **workers):
     """Yield a `LocalCluster`. `workers` are their zones, by name."""
     pytest.importorskip("celery", reason="the extra `cluster`, for Redis, is not installed")
-    if not shutil.which("redis-server"):
-        pytest.skip("Redis is not installed")
-    from local_cluster import local_cluster  # noqa: PLC0415  # needs the extra
+    from local_cluster import local_cluster, rabbitmq_program  # noqa: PLC0415  # needs the extra
 
-    with tempfile.TemporaryDirectory() as top, local_cluster(Path(top), address=address) as cluster:
+    if not (shutil.which("redis-server") if broker == "redis" else rabbitmq_program()):
+        pytest.skip(f"{'Redis' if broker == 'redis' else 'RabbitMQ'} is not installed")
+    with tempfile.TemporaryDirectory() as top, local_cluster(Path(top), address=address, broker=broker) as cluster:
         for name, zones in workers.items():
             start_worker(cluster, name, hidden, "--queues", zones)
-        cluster.wait_for_workers()
+        if workers:
+            cluster.wait_for_workers()
         yield cluster
 
 
@@ -51,6 +53,31 @@ def ssh_hosts(directory, count):
     with subprocess.Popen([sys.executable, *words], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hosts:
         assert hosts.stdout.readline().strip() == "ready"
         yield directory / "inventory.ini"
+
+
+def redis_client(cluster):
+    """Return a client of the cluster's Redis."""
+    import redis  # noqa: PLC0415  # needs the extra
+
+    names = {"ssl_ca_certs": "ca.pem", "ssl_certfile": "controller.pem", "ssl_keyfile": "controller.key"}
+    files = {name: str(cluster.directory / file) for name, file in names.items()}
+    return redis.Redis(cluster.address, cluster.port, ssl=True, protocol=2, **files)
+
+
+def play(*tasks, hosts="demo", **keywords):
+    """Return the text of a playbook."""
+    return str([{"hosts": hosts, "gather_facts": False, "tasks": list(tasks), **keywords}])
+
+
+@contextmanager
+def running(run, *words):
+    """Start a run in the background, and yield it."""
+    options = {"cwd": run.root, "env": run.environ, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with subprocess.Popen([*PYPLAY, *words], stdin=subprocess.DEVNULL, text=True, **options) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
 def is_running(pid_file) -> bool:

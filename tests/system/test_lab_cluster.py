@@ -1,4 +1,4 @@
-"""Real hosts through a real cluster: from a controller that cannot reach them, and across the loss of a worker."""
+"""Real hosts through a real cluster: from a controller that cannot reach them, across a restart of the broker, and the loss of a worker."""
 
 from __future__ import annotations
 
@@ -53,6 +53,26 @@ def test_a_worker_reaches_hosts_that_the_controller_cannot(lab):
     assert lab.exec("h2", "cat /run/through-a-worker") == f"h2 {os.getpid()}"
 
 
+@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.slow)])
+def test_nginx_converges_while_the_broker_restarts_and_each_task_runs_once(lab, broker):
+    lab("reset", "h1", "h2")
+    shutil.copytree(EXAMPLES / "nginx", lab.directory / "nginx")
+    inventory = lab.inventory(hosts="h1 h2", extra="[web]\nh1\nh2\n")
+    with cluster_with(lab.directory, broker=broker, w1="default", w2="default") as cluster:
+        site = ("--executor", cluster.url, "-i", inventory, "nginx/site.yml")
+        with lab.start(*site, quiet=False, PYPLAY_EXECUTOR_TIMEOUT="90") as first:
+            assert wait_until(lambda: "apt-get" in lab.exec("h1", "ps -eo args"))
+            cluster.kill_server()
+            cluster.start_server()
+            printed = first.communicate()[0]
+        assert first.returncode == 0, printed
+        for host in "h1", "h2":
+            calls = lab.exec(host, "journalctl -o cat | grep 'Invoked with'").splitlines()
+            assert len(calls) == len(set(calls)) > 3, calls
+        again = lab.pyplay(*site)
+    assert {host: counts["changed"] for host, counts in again.recap.items()} == {"h1": 0, "h2": 0}
+
+
 @pytest.mark.slow
 def test_nginx_converges_after_the_loss_of_a_worker(lab):
     lab("reset", "h1", "h2")
@@ -64,7 +84,7 @@ def test_nginx_converges_after_the_loss_of_a_worker(lab):
             assert wait_until(lambda: "apt-get" in lab.exec("h1", "ps -eo args"))
             cluster.kill_worker("w1")
             printed = first.communicate()[0]
-        assert first.returncode == 2, printed
+        assert first.returncode == 4, printed
         assert "outcome unknown; lost the worker w1@local" in printed
 
         resumed = lab.pyplay("resume", "--yes")

@@ -54,10 +54,11 @@ class WorkerSetup:
 
     Attributes:
         shared_tasks: The plays and tasks. Each worker adds the tasks that are defined later, such as included ones.
-        log: The file descriptor of the log of variable changes (`LogWriter.fd`). If None, variables never change.
+        log: The file descriptor of the log of variable changes (`LogWriter.fd`). None if there is no log.
         interactive: Whether a user can answer prompts at the controller.
         progress: Whether to report when each host starts a task.
         transport: Opens connections in place of `Connector` (see `HostAccess`).
+        before_call: See `HostAccess`.
         notices: Receives the warnings that arise while files and plugins are loaded.
     """
 
@@ -74,6 +75,7 @@ class WorkerSetup:
     mode: RunMode = PLAIN_MODE
     plugins: UserPlugins = field(default_factory=UserPlugins)
     transport: Callable[..., Transport] | None = None
+    before_call: Callable[[], None] = lambda: None
     notices: Notices = field(default_factory=Notices)
 
     def follow(self, position: int) -> None:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round
-    from pyplay.playbook.model import Role, Task
+    from pyplay.playbook.model import Play, Role, Task
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +31,14 @@ class Define:
 
     tasks: tuple[Task, ...]
     roles: dict[int, tuple[Role, ...]] = field(default_factory=dict[int, "tuple[Role, ...]"])
+
+
+@dataclass(frozen=True, slots=True)
+class NewVariables:
+    """On a cluster, what a worker needs for the next round. `changes` is a pickled `cluster.variables.Changes`."""
+
+    owners: tuple[Play | Role, ...]
+    changes: bytes
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,6 +98,11 @@ class Bug:
     """Worker to controller: the worker has crashed on a bug. `message` names the file with the crash report."""
 
     message: str
+
+
+@dataclass(frozen=True, slots=True)
+class Unopened:
+    """Relay to controller: the cluster's worker has never answered, so it has got none of its rounds."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ import signal
 import threading
 import time
 import traceback
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any, Literal, cast
 
 from pyplay.actions.base import ActionFailed
 from pyplay.contract import outcome
@@ -29,6 +29,7 @@ from pyplay.executor.wire import (
     CancelAll,
     CloseDown,
     Define,
+    NewVariables,
     PromptAnswer,
     PromptRequest,
     Release,
@@ -141,6 +142,7 @@ def _assemble(
     access = HostAccess(
         setup.search, setup.settings, prompter, report, setup.options.verbosity, transport=setup.transport
     )
+    access.before_call = setup.before_call
 
     runtimes: list[TaskPlugins] = []
     runtime_lock = ForkSafeLock()
@@ -259,6 +261,8 @@ class Worker:
                 await self._begin(work)
             case Define():
                 self._setup.shared_tasks.learn(message)
+            case NewVariables():
+                cast("Any", self._setup.variables).learn(message)
             case Release(hosts):
                 self._spawn(self._access.release(hosts))
             case Reset(host):

@@ -84,12 +84,19 @@ def load_for_hosts(*, contacts_host: bool, connects: bool) -> None:
 
 
 def setup_of(
-    inputs: WorkerInputs, log: int, wrap_lookups: Callable[[Lookups], Lookups] = lambda lookups: lookups
+    inputs: WorkerInputs,
+    source: int | Callable[..., VariableManager],
+    wrap_lookups: Callable[[Lookups], Lookups] = lambda lookups: lookups,
+    secrets: SecretTexts | None = None,
 ) -> WorkerSetup:
-    """Return the workers' setup for `inputs`. `log` is the file descriptor of the log of variable changes."""
+    """Return the workers' setup for `inputs`. `secrets` receives the secret texts.
+
+    `source` is the file descriptor of the log of variable changes. On a cluster, it is a function that takes the
+    template environment, and returns the variables.
+    """
     options, settings, inventory = inputs.options, inputs.settings, inputs.inventory
     plays, roles, tasks = inputs.plays, inputs.roles, inputs.tasks
-    notices, secrets = Notices(), SecretTexts()
+    notices, secrets = Notices(), SecretTexts() if secrets is None else secrets
     for text in inputs.secrets:
         secrets.add(text)
     for files in inventory.vars_files:
@@ -113,19 +120,22 @@ def setup_of(
         return GuardedLookups(mode.lookups(wrap_lookups(lookups)), refuse_ahead)
 
     environment = services.new_environment(guard_lookups=guard_lookups, on_clock_read=refuse_ahead)
-    cache = fact_cache(settings, notices, services.plugins.cache)
-    variables = VariableManager(
-        inventory,
-        list(plays.values()),
-        settings,
-        inputs.extra_vars,
-        options,
-        Store(inventory, log=LogReader(log), cache=cache, merging=settings.hash_behaviour == "merge"),
-        environment=environment,
-        vault=inputs.vault,
-        on_warning=notices,
-        vars_plugins=inputs.vars_plugins,
-    )
+    if isinstance(source, int):
+        cache = fact_cache(settings, notices, services.plugins.cache)
+        variables = VariableManager(
+            inventory,
+            list(plays.values()),
+            settings,
+            inputs.extra_vars,
+            options,
+            Store(inventory, log=LogReader(source), cache=cache, merging=settings.hash_behaviour == "merge"),
+            environment=environment,
+            vault=inputs.vault,
+            on_warning=notices,
+            vars_plugins=inputs.vars_plugins,
+        )
+    else:
+        variables = source(environment)
 
     @functools.cache
     def add_role(directory: str) -> None:
@@ -146,7 +156,7 @@ def setup_of(
         ),
         search=services.search,
         plugins=services.plugins,
-        log=log,
+        log=source if isinstance(source, int) else None,
         vault=inputs.vault,
         interactive=inputs.interactive,
         progress=inputs.progress,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from contextlib import suppress
 from importlib.util import find_spec
+from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
@@ -14,9 +15,10 @@ from pyplay.executor.cluster.zones import DEFAULT_ZONE, ZONE, controller_program
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.report.shown import join_names
 from pyplay.run.variables import LazyVariables
+from pyplay.source.inputs import view
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.inputs import WorkerInputs
@@ -26,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
-_MIN_TIMEOUT = 3
+_PATIENCE_SECONDS = 4  # for the first worker of a zone to answer
 _MAX_NAMED_HOSTS = 3
 
 
@@ -42,11 +44,12 @@ def open_cluster(
     from pyplay.executor.cluster.pool import ClusterPool, relay_zygote  # noqa: PLC0415
     from pyplay.executor.cluster.server import Server  # noqa: PLC0415
 
-    server, plays = Server.of(project.settings.executor), list(inputs.plays.values())
+    server, plays = Server.of(project.settings.executor, project.settings.executor_timeout), list(inputs.plays.values())
     if problems := list(_refusals(project, plays)):
         raise OptionsError(problems)
     server.check()
-    nodes, zones = find_nodes(server, project.warn), _Zones(project, plays)
+    zones = _Zones(project, plays)
+    nodes = find_nodes(server, project.warn, zones.hosts, _PATIENCE_SECONDS)
     if not nodes:
         hint = "start one with `celery -A pyplay.executor.cluster.app worker`, with PYPLAY_EXECUTOR set to its URL"
         raise OptionsError.of("no-worker", f"the cluster at {server} has no worker", help=hint)
@@ -58,19 +61,18 @@ def open_cluster(
             return bool(controller_program(task, project.search)) and not is_planned(project.options)
         return False
 
+    has_choice = len({node.zones for node in nodes}) > 1 and any(len(node.zones) > 1 for node in nodes)
+    delegate_zones = zones.of_delegates(inputs.tasks.values()) if has_choice else {}
+    placing: dict[str, Any] = {"zone_of": zones.of, "delegate_zones": delegate_zones}
     pool = ClusterPool(
-        shared_tasks, project.secrets, server=server, nodes=nodes, zone_of=zones.of, stays_here=stays_here, **options
+        shared_tasks, project.secrets, server=server, nodes=nodes, stays_here=stays_here, **placing, **options
     )
     return pool, relay_zygote(server, inputs, log)
 
 
 def _refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
-    if project.vars_plugins is not None:
-        yield not_on_cluster("a vars plugin")
     if project.settings.ssh_private_key:
         yield not_on_cluster("the setting ssh_private_key, which would reach the workers,", None, "use a key file")
-    if project.settings.executor_timeout < _MIN_TIMEOUT:
-        yield Diagnostic("executor", f"executor_timeout must be at least {_MIN_TIMEOUT} seconds")
     for play in plays:
         if ZONE in play.vars:
             hint = "set it in the inventory, in host_vars or group_vars, or with -e"
@@ -78,37 +80,43 @@ def _refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
 
 
 class _Zones:
-    """The zones of the hosts of `plays`."""
+    """The zones of the hosts of `plays`. `hosts` are, by zone, the hosts that are known before the run."""
 
     def __init__(self, project: Project, plays: Sequence[Play]) -> None:
-        self._project, self._plays, self._variables = project, plays, LazyVariables(project, plays)
+        self._project, self._variables = project, LazyVariables(project, plays)
+        inventory, limit = project.inventory, project.options.limit
+        self._known = {play: Renderer(self._variables, play).known_hosts(inventory, limit) for play in plays}
+        self.hosts: dict[str, list[str]] = {}
+        first_plays = {host: play for play in reversed(plays) for host in self._known[play]}
+        for host, play in first_plays.items():
+            with suppress(AuthorError):  # only this host fails, at its first task
+                if zone := self.of(host, play):
+                    self.hosts.setdefault(zone, []).append(host)
 
     def of(self, host: str, play: Play) -> str | None:
-        """Return the zone of `host`, or None if any worker will do. Raises AuthorError."""
+        """Return the zone of `host`, or None for `localhost`, which needs no worker. Raises AuthorError."""
         zone = zone_of(self._variables.host_templar(host, play.basedir))
         return None if zone == DEFAULT_ZONE and host in LOCALHOST_NAMES else zone
+
+    def of_delegates(self, tasks: Iterable[Task]) -> dict[str, frozenset[str]]:
+        """Return, by host, the zones of the delegates that `tasks` name, but the controller's."""
+        zones: defaultdict[str, frozenset[str]] = defaultdict(frozenset)
+        variables = self._project.new_variables(list(self._known))
+        # No lookup runs here, since it may have an effect.
+        variables.environment = self._project.installed.new_environment(guard_lookups=lambda _: {})  # pyright: ignore[reportUnknownLambdaType]
+        delegations = {(task.play_id, str(task.delegate_to)): task for task in tasks if task.delegate_to}
+        for play, hosts in self._known.items():
+            for task, host in product([task for task in delegations.values() if task.play_id == play.id], hosts):
+                with suppress(AuthorError, KeyError), view().live():  # it may depend on the run, or be no host of ours
+                    zone = self.of(str(variables.templar(host, play, task).render(task.delegate_to)), play)
+                    zones[host] |= {zone or DEFAULT_ZONE} - {DEFAULT_ZONE}
+        return zones
 
     def without_workers(self, nodes: Sequence[Node]) -> Iterator[Diagnostic]:
         """Yield an error for each zone that has hosts, but none of `nodes`."""
         served = {zone for node in nodes for zone in node.zones}
-        stranded: defaultdict[str, list[str]] = defaultdict(list)
-        for host, play in self._hosts().items():
-            try:
-                zone = self.of(host, play)
-            except AuthorError:  # only this host fails, at its first task
-                continue
-            if zone is not None and zone not in served:
-                stranded[zone].append(host)
-        for zone, hosts in stranded.items():
-            names = join_names(hosts, _MAX_NAMED_HOSTS)
-            hint = f"start a worker with --queues {zone}, or set {ZONE} to one of: {', '.join(sorted(served))}"
-            yield Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint)
-
-    def _hosts(self) -> dict[str, Play]:
-        """Return the hosts that are known before the run, each with its first play."""
-        inventory, limit = self._project.inventory, self._project.options.limit
-        return {
-            host: play
-            for play in reversed(self._plays)
-            for host in Renderer(self._variables, play).known_hosts(inventory, limit)
-        }
+        for zone, hosts in self.hosts.items():
+            if zone not in served:
+                names = join_names(hosts, _MAX_NAMED_HOSTS)
+                hint = f"start a worker with --queues {zone}, or set {ZONE} to one of: {', '.join(sorted(served))}"
+                yield Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint)

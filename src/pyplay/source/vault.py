@@ -129,6 +129,10 @@ class VaultSecrets:
         matching = [s for s in self.secrets if s.label == label]
         return matching if self.match and label else matching + [s for s in self.secrets if s.label != label]
 
+    def unlock(self, text: str, origin: Origin | None) -> Unlocked:
+        """See the function `unlock`. A cluster's worker overrides this, because it has no passwords."""
+        return unlock(text, self, origin)
+
     def pick(self, label: str | None = None) -> VaultSecret:
         """Return the secret to encrypt with: the one labelled `label`, or the first one if `label` is None.
 
@@ -172,7 +176,7 @@ class VaultText(str):
 
     def reveal_bytes(self) -> bytes:
         """Return the decrypted bytes. Raises PlaybookError with the value's location."""
-        return unlock(str.__str__(self), self.secrets or VaultSecrets(), self.origin).plain
+        return (self.secrets or VaultSecrets()).unlock(str.__str__(self), self.origin).plain
 
 
 @dataclass(frozen=True, slots=True)

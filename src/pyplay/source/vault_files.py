@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.model import Origin
-from pyplay.source.vault import encrypt, is_vault_text, unlock, vault_text_of
+from pyplay.source.vault import encrypt, is_vault_text, vault_text_of
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -81,7 +81,7 @@ def decrypt_contents(data: bytes, secrets: VaultSecrets, *, name: str) -> Unlock
     """Decrypt the contents `data` of the file `name`. Raises AuthorError."""
     if not is_vault_text(data):
         raise VaultFileError.of("not-encrypted", f"{_display_name(name)} is not encrypted")
-    return unlock(vault_text_of(data), secrets, Origin(_display_name(name)))
+    return secrets.unlock(vault_text_of(data), Origin(_display_name(name)))
 
 
 def edit_contents(data: bytes, editor: str, *, suffix: str = "") -> bytes:

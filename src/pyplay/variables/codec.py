@@ -64,6 +64,10 @@ class ValueCodec:
             else:
                 self.learn(item.roles)
 
+    def encode_as(self, kind: type, reduce: Callable[[Any], Any]) -> None:
+        """From now on, pickle the instances of `kind` as `reduce` says."""
+        self._reducers[kind] = reduce
+
     def encode(self, value: object) -> bytes:
         """Return `value` as bytes."""
         buffer = io.BytesIO()

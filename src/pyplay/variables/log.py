@@ -148,12 +148,16 @@ class LogReader:
                 host, LAYERS[number & ~_REFERENCE_FLAG], start, start + size, shared=bool(number & _REFERENCE_FLAG)
             )
 
+    def payload(self, entry: LogEntry) -> bytes:
+        """Return the encoded values of `entry`."""
+        assert self._map is not None  # noqa: S101  # entries come from the mapping
+        return self._map[entry.start : entry.end]
+
     def values(self, entry: LogEntry) -> dict[str, Any]:
         """Decode the values of `entry`. A shared payload is decoded only once, so do not modify the result."""
         if entry.shared and self._shared is not None and self._shared[0] == entry.start:
             return self._shared[1]
-        assert self._map is not None  # noqa: S101  # entries come from the mapping
-        values: dict[str, Any] = codec.decode(self._map[entry.start : entry.end])
+        values: dict[str, Any] = codec.decode(self.payload(entry))
         if entry.shared:
             self._shared = (entry.start, values)
         return values

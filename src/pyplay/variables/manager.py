@@ -111,6 +111,10 @@ class VariableManager:
         self._vars_plugins.add_folder(folder)
         self._inventory_version = -1
 
+    def clear_caches(self) -> None:
+        """Forget what was derived from the variables of plays, roles and the inventory."""
+        self._by_file, self._by_task, self._role_layers_by_play, self._inventory_version = {}, {}, {}, -1
+
     def scope(self, host: str | None, play: Play | None, task: Task | None = None) -> VariableScope:
         """Return the variables that `task` of `play` sees on `host`.
 
@@ -137,7 +141,7 @@ class VariableManager:
             play,
             task,
             stack=common.stack,
-            inventory_vars=self._inventory_layers(host, common.vars_roots) if host is not None else (),
+            inventory_vars=self.inventory_layers(host, common.vars_roots) if host is not None else (),
         )
 
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
@@ -217,7 +221,7 @@ class VariableManager:
         static_vars = StaticVars(self.extra_vars, play, task, self._role_layers(play, role_count), self.merging)
         path = search_path(play, task) if play is not None else ()
         return _HostIndependent(
-            role_count, build_stack(static_vars, with_host=with_host), self._vars_roots(play, task), path
+            role_count, build_stack(static_vars, with_host=with_host), self.vars_roots(play, task), path
         )
 
     def _role_layers(self, play: Play | None, role_count: int) -> tuple[RoleLayers, ...]:
@@ -228,7 +232,7 @@ class VariableManager:
             cached = self._role_layers_by_play[play.id] = (role_count, role_layers(play))
         return cached[1]
 
-    def _inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Values, ...]:
+    def inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Values, ...]:
         """Return a host's inventory layers, highest precedence first. An unknown host gets the layers of `all`."""
         self._refresh()
         cached = self._host_layers.get((name, vars_roots))
@@ -245,7 +249,7 @@ class VariableManager:
             cached = self._host_layers[name, vars_roots] = tuple(reversed(layers))
         return cached
 
-    def _vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
+    def vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
         """Return the directories whose `group_vars` and `host_vars` apply, highest precedence last.
 
         The setting `playbook_vars_root` chooses them:

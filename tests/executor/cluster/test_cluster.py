@@ -1,53 +1,21 @@
-"""What only a cluster does: zones, refusals, losses, and what it leaves on its machines."""
+"""What only a cluster does: zones, refusals, and what it leaves on its machines."""
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import os
 import re
-import signal
-import subprocess
 import sys
-from contextlib import contextmanager
-from itertools import takewhile
+import textwrap
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from clusters import cluster_with, is_running, start_worker
-from starts import PYPLAY
+from clusters import play, redis_client, running, start_worker
 from waiting import shell_wait, wait_until
 
-# A filter runs in the worker, so it can tell which one that is.
-WORKER_FILTER = """
-    import os
-
-    class FilterModule:
-        def filters(self):
-            return {"worker": lambda _: os.environ["SIDE"]}
-"""
-
-
-@pytest.fixture
-def run(pyplay, cluster, inventory):
-    pyplay.environ |= {"PYPLAY_EXECUTOR": cluster.url, "ANSIBLE_INVENTORY": inventory}
-    pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"] = sys.executable
-    pyplay.write({"filter_plugins/own.py": WORKER_FILTER})
-    return pyplay
-
-
-def play(*tasks, hosts="demo", **keywords):
-    return str([{"hosts": hosts, "gather_facts": False, "tasks": list(tasks), **keywords}])
-
-
-@contextmanager
-def running(run, *words):
-    """Start a run in the background, and yield it."""
-    options = {"cwd": run.root, "env": run.environ, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    with subprocess.Popen([*PYPLAY, *words], stdin=subprocess.DEVNULL, text=True, **options) as process:
-        try:
-            yield process
-        finally:
-            process.kill()
+from pyplay.source.vault import VaultSecret, encrypt
 
 
 def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):
@@ -73,8 +41,8 @@ def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):
         hashlib.sha256(content.encode()).hexdigest()
     ] * 2
     assert not any(b"PRIVATE KEY" in data for data in stored.values())
-    with cluster.client() as client:
-        assert [key for key in client.keys() if not key.startswith(b"_kombu.binding")] == []  # noqa: SIM118
+    with redis_client(cluster) as client:
+        assert [key for key in client.scan_iter() if client.ttl(key) == -1 and b"_kombu.binding" not in key] == []
 
 
 TOUCH = {"shell": "touch {{ playbook_dir }}/touched"}
@@ -102,7 +70,7 @@ REFUSALS = {
     "ansible_private_key, which would reach": ({"host_vars/demo2.yml": "ansible_private_key: x"}, [], {}),
     "it uses ProxyCommand": ({"host_vars/demo2.yml": EAST + "ansible_ssh_extra_args: -o ProxyCommand=false"}, [], {}),
     "it uses the connection 'docker'": ({"host_vars/demo2.yml": EAST + "ansible_connection: docker"}, [], {}),
-    "delegating from demo1 to demo2": (
+    "no worker that serves both zones, delegating from demo1 to demo2": (
         {"host_vars/demo1.yml": WEST, "host_vars/demo2.yml": EAST},
         [{"ping": {}, "delegate_to": "demo2"}],
         {},
@@ -179,53 +147,6 @@ def test_the_controller_judges_host_keys_and_workers_may_differ_in_key_but_not_i
         cluster.kill_worker("old")
 
 
-def write_interruptible_play(run):
-    """Write a play whose hosts log each task, and wait in the second. Return a function that reads a host's log."""
-    log = "echo {} >> {{{{ playbook_dir }}}}/{{{{ inventory_hostname }}}}.log"
-    tasks = [
-        {"shell": log.format("first")},
-        {"name": "Wait", "shell": f"{log.format('second')}; {shell_wait(run.root / 'go')}"},
-        {"shell": log.format("third")},
-    ]
-    run.write({"site.yml": play(*tasks), "demo1.log": "", "demo2.log": ""})
-    return lambda host: (run.root / f"{host}.log").read_text().split()
-
-
-@pytest.mark.parametrize(
-    "loss", ["power cut", *(pytest.param(how, marks=pytest.mark.slow) for how in ("kill", "silence"))]
-)
-def test_a_lost_worker_fails_only_its_tasks_and_resume_finishes(run, cluster, tmp_path_factory, loss):
-    start_worker(cluster, "doomed", tmp_path_factory.getbasetemp(), "--queues", "south")
-    cluster.wait_for_workers()
-    logged = write_interruptible_play(run)
-    run.write({"host_vars/demo1.yml": "pyplay_zone: south"})
-
-    with running(run, "site.yml") as first:
-        assert wait_until(lambda: "second" in logged("demo1"))
-        if loss == "power cut":
-            cluster.kill_worker("doomed")
-        elif loss == "kill":  # only Celery's own process
-            cluster.workers["doomed"].kill()
-            assert any("lost the worker doomed@local: it was killed" in line for line in first.stdout)
-        else:
-            os.killpg(cluster.workers["doomed"].pid, signal.SIGSTOP)
-        (run.root / "go").touch()
-        printed = first.stdout.read()
-        first.wait()
-    if loss != "power cut":
-        cluster.kill_worker("doomed")
-
-    assert first.returncode == 2, printed
-    assert '"msg": "outcome unknown; lost the worker doomed@local: ' in printed
-    assert (logged("demo1"), logged("demo2")) == (["first", "second"], ["first", "second", "third"])
-    run.write({"host_vars/demo1.yml": "pyplay_zone: east"})
-    refused = run("resume")
-    assert "the outcome of 'Wait' is unknown" in refused.out + refused.err
-    assert logged("demo1") == ["first", "second"]
-    assert run("resume", "--yes").code == 0
-    assert (logged("demo1"), logged("demo2")) == (["first", "second", "second", "third"], ["first", "second", "third"])
-
-
 @pytest.mark.slow
 def test_workers_of_the_same_name_do_not_both_run_a_task(run, cluster, tmp_path_factory):
     start_worker(cluster, "namesake", tmp_path_factory.getbasetemp(), "--queues", "east", "--hostname", "w1@local")
@@ -237,48 +158,95 @@ def test_workers_of_the_same_name_do_not_both_run_a_task(run, cluster, tmp_path_
     assert sorted((run.root / "log").read_text().split()) == ["namesake", "w1"]
 
 
-@pytest.mark.slow
-def test_idle_hosts_of_a_lost_worker_move_to_another(run, cluster, tmp_path_factory):
-    start_worker(cluster, "doomed", tmp_path_factory.getbasetemp(), "--queues", "west")
-    cluster.wait_for_workers()
-    say = {"debug": {"msg": "{{ inventory_hostname }} on {{ 0 | worker }}"}}
-    wait = {
-        "shell": f"touch {run.root}/waiting; {shell_wait(run.root / 'go')}",
-        "when": "inventory_hostname == 'demo2'",
+@pytest.mark.long
+def test_a_host_goes_to_a_worker_that_also_serves_its_delegate(run):
+    tasks = [{"command": "pwd", "delegate_to": name} for name in ("demo2", "{{ other }}")]
+    run.write({"site.yml": play(*tasks, hosts="demo1"), "host_vars/demo2.yml": WEST})
+    done = run("site.yml", "-e", "other=demo2")
+    assert done.code == 0, done.out + done.err
+
+
+MEMORY_FILTER = """
+    import contextlib, re
+
+    def held(names):
+        found = set()
+        with open("/proc/self/maps") as maps, open("/proc/self/mem", "rb", buffering=0) as memory:
+            for span, rights, *_ in map(str.split, maps.readlines()):
+                start, end = (int(edge, 16) for edge in span.split("-"))
+                with contextlib.suppress(OSError, OverflowError):
+                    memory.seek(start)
+                    found.update(re.findall(rb"hush-([a-z]+)-hush", memory.read(end - start if rights[1] == "w" else 0)))
+        return b" ".join(sorted(found)).decode()
+
+    class FilterModule:
+        def filters(self):
+            return {"held": held}
+"""
+
+
+@pytest.mark.long
+@pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
+def test_a_worker_learns_only_what_its_tasks_read(run):
+    def vaulted(text):
+        return encrypt(text.encode(), VaultSecret("", b"hush-vault-hush"))
+
+    inline = "!vault |\n" + textwrap.indent(vaulted("hush-inline-hush"), "  ")
+    west = {
+        "hosts": "demo2",
+        "gather_facts": False,
+        "vars": {"a": "hush-play-hush"},
+        "vars_files": ["west.yml"],
+        "roles": ["west"],
+        "tasks": [
+            {"set_fact": {"b": "{{ 'hush-fact' }}-hush", "shared": "{{ 'hush-shared' }}-hush"}},
+            {"add_host": {"name": "added", "c": "{{ 'hush-added' }}-hush"}},
+            {"include_role": {"name": "late"}},
+        ],
     }
-    run.write(
-        {"site.yml": play(say, wait, {"ping": {}}, say), "host_vars/demo1.yml": WEST, "host_vars/demo2.yml": EAST}
-    )
-    run.environ["PYTHONUNBUFFERED"] = "1"
+    reads = "[mine, inline, included, hostvars.demo2.shared, hostvars.demo2.public] | select('search', '^hush')"
+    east = [
+        {"include_vars": "east.yml"},
+        {"assert": {"that": [f"{reads} | length == 5", "'added' in groups.all"]}},
+        {"copy": {"content": "{{ 0 | held }}", "dest": "{{ playbook_dir }}/held"}},
+    ]
+    files = {
+        "site.yml": str([west, {"hosts": "demo1", "gather_facts": False, "tasks": east}]),
+        "password": "hush-vault-hush",
+        "filter_plugins/memory.py": MEMORY_FILTER,
+        "host_vars/demo1.yml": vaulted(EAST + "mine: hush-mine-hush"),
+        "host_vars/demo2.yml": vaulted(WEST + "public: hush-public-hush\nansible_become_password: hush-become-hush"),
+        "west.yml": vaulted("d: hush-file-hush"),
+        "east.yml": f"included: {inline}\ninline: {inline}",
+        "roles/west/vars/main.yml": vaulted("e: hush-role-hush"),
+        "roles/late/defaults/main.yml": "f: hush-late-hush",
+        "roles/late/tasks/main.yml": "- debug:",
+    }
+    run.write(files)
+    done = run("site.yml", "--vault-password-file", "password", TOKEN="hush-environment-hush")
+    assert done.code == 0, done.out + done.err
+    assert (run.root / "held").read_text() == "inline mine public shared"
 
-    with running(run, "site.yml") as process:
-        before = "".join(takewhile("skipping: [demo1]\n".__ne__, process.stdout))
-        cluster.kill_worker("doomed")
-        assert any("lost the worker doomed@local" in line for line in process.stdout)
-        (run.root / "go").touch()
-        after = process.stdout.read()
-        assert process.wait() == 0, after
 
-    assert "demo1 on doomed" in before
-    assert "demo1 on w2" in after
+@pytest.mark.long
+def test_monitors_see_the_rounds_but_nothing_of_their_content(run, cluster):
+    run.write({"site.yml": play({"name": "plain-name", "debug": {"msg": "plain-text"}}, hosts="demo1")})
+    with redis_client(cluster) as client, client.monitor() as monitor:
+        assert run("site.yml").code == 0
+        commands = [monitor.next_command()["command"]]
+        while not any("task-received" in text and "pyplay.close" in text for text in decoded(commands[-1])):
+            commands.append(monitor.next_command()["command"])
+    seen = [text for command in commands for text in decoded(command)]
+    assert any("task-received" in text and "pyplay.round" in text and "round=1, hosts=1" in text for text in seen)
+    assert not any(word in text for text in seen for word in ("plain-name", "plain-text", "demo1"))
 
 
-@pytest.mark.slow
-def test_the_server_may_be_lost_and_come_back(run, tmp_path):
-    logged = write_interruptible_play(run)
-    with cluster_with(tmp_path, w1="default") as own:
-        run.environ["PYPLAY_EXECUTOR"] = own.url
-        with running(run, "site.yml") as first:
-            assert wait_until(lambda: "second" in logged("demo1") and "second" in logged("demo2"))
-            own.kill_server()
-            printed = first.communicate()[0]
-        assert printed.count("outcome unknown") >= 2, printed
-        assert "cannot reach the cluster's server" in run("resume", "--yes").err
-        (run.root / "go").touch()
-        own.start_server()
-        own.wait_for_workers()
-        assert run("resume", "--yes").code == 0
-    assert logged("demo1") == logged("demo2") == ["first", "second", "second", "third"]
+def decoded(text):
+    """Yield `text`, and whatever it holds in base64, at any depth."""
+    yield text
+    for word in re.findall(r"[\w+/]{24,}", text, re.ASCII):
+        with suppress(ValueError):
+            yield from decoded(base64.b64decode(word + "==").decode("latin-1"))
 
 
 def test_a_run_without_an_executor_imports_no_cluster(pyplay):
@@ -286,19 +254,3 @@ def test_a_run_without_an_executor_imports_no_cluster(pyplay):
     assert done.code == 0
     assert "pyplay.executor.pool" in done.err
     assert not re.search(r"executor\.cluster|celery|redis", done.err)
-
-
-@pytest.mark.slow
-def test_a_worker_lets_go_if_the_controller_falls_silent(run):
-    wait = f"ps -o ppid= -p $PPID > {run.root}/runner; touch {run.root}/waiting; {shell_wait(run.root / 'go')}"
-    run.write({"site.yml": play({"shell": wait}, {"ping": {}}, hosts="demo1")})
-    options = {"cwd": run.root, "env": run.environ, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    with subprocess.Popen([*PYPLAY, "site.yml"], text=True, start_new_session=True, **options) as controller:
-        assert wait_until((run.root / "waiting").exists)
-        os.killpg(controller.pid, signal.SIGSTOP)
-        (run.root / "go").touch()
-        has_let_go = wait_until(lambda: not is_running(run.root / "runner"), 120)
-        os.killpg(controller.pid, signal.SIGCONT)
-        printed = controller.communicate()[0]
-    assert has_let_go
-    assert "lost the worker w1@local" in printed

@@ -1,4 +1,4 @@
-"""What every executor must do. Each test runs with the forked pool and with a cluster."""
+"""What every executor must do. Each test runs with the forked pool, and with a cluster on each broker."""
 
 from __future__ import annotations
 
@@ -23,9 +23,19 @@ PROJECT = {
     "templates/page.j2": "{% include 'part.j2' %} {{ template_host }} {{ lookup('env', 'SIDE') }}\n",
     "templates/part.j2": "{{ colour }}",
     "filter_plugins/own.py": """
+        import os
+
         class FilterModule:
             def filters(self):
-                return {"shout": str.upper}
+                return {"shout": str.upper, "side": lambda _: os.environ["SIDE"] + os.getenv("UNSET", "")}
+    """,
+    "vars_plugins/own.py": """
+        import os
+        from ansible.plugins.vars import BaseVarsPlugin
+
+        class VarsModule(BaseVarsPlugin):
+            def get_vars(self, loader, path, entities):
+                return {"plugged": os.environ["SIDE"]}
     """,
     "lookup_plugins/own.py": """
         import os
@@ -99,7 +109,7 @@ PROJECT = {
             - assert:
                 that:
                   - hostvars.demo1.said.stdout ~ hostvars.demo2.said.stdout == 'REDBLUE'
-                  - here.stdout == 'controller'
+                  - here.stdout == 0 | side == plugged == hostvars.demo2.plugged == 'controller'
                   - there.stdout is search('demo2$')
                   - acted.sides == ['controller', inventory_hostname, colour | upper]
                   - collected.word == 'from a collection'
@@ -124,10 +134,10 @@ PROJECT = {
 }
 
 
-@pytest.fixture(params=["pool", "cluster"])
+@pytest.fixture(params=["pool", "cluster", pytest.param("rabbitmq", marks=pytest.mark.long)])
 def run(request, pyplay, inventory):
     """The command line, with the executor and the SSH hosts selected."""
-    executor = "local" if request.param == "pool" else request.getfixturevalue("cluster").url
+    executor = "local" if request.param == "pool" else request.getfixturevalue(request.param).url
     pyplay.environ |= {"PYPLAY_EXECUTOR": executor, "ANSIBLE_INVENTORY": inventory, "SIDE": "controller"}
     pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"] = PYPLAY[0]
     return pyplay
@@ -149,6 +159,39 @@ def test_files_variables_plugins_and_the_controller(run):
         page = f"{colour} {socket.gethostname()} controller\n".encode()
         assert fetched == {"copied": f"{host}\n".encode(), "b": b"b\n", "secret": b"open-the-door", "page": page}
     assert (run.root / "added").read_text() == "green"
+
+
+@pytest.mark.long
+def test_hostvars_follows_the_run_whichever_worker_has_the_host(run):
+    site = """
+        - hosts: many
+          gather_facts: false
+          tasks:
+            - set_fact: {step: "1{{ inventory_hostname }}"}
+            - assert: {that: "hostvars | select('match', 'n') | map('extract', hostvars, 'step') | map('first') | join == '1' * 9"}
+            - set_fact: {step: "2{{ inventory_hostname }}"}
+            - group_by: {key: later}
+            - add_host: {name: n1, size: changed}
+            - assert:
+                that:
+                  - groups.later | map('extract', hostvars, 'step') | list == groups.many | map('regex_replace', '^', '2') | list
+                  - hostvars.n1.size == 'changed' and hostvars.n2.size == 'n2!' and hostvars.n2.nothing is undefined
+                  - hostvars.n3.joined and joined
+                  - (hostvars.n4 | to_json | from_json).step == '2n4'
+            - set_fact: {ansible_connection: local, left: "{{ inventory_hostname }}"}
+              delegate_to: spare
+              delegate_facts: true
+              run_once: true
+            - meta: refresh_inventory
+            - command: echo {{ hostvars.spare.left }} {{ hostvars.n1.size }}
+              delegate_to: spare
+              register: said
+              failed_when: said.stdout != 'n1 changed'
+    """
+    hosts = "spare ansible_host=spare.invalid\n[many]\nn[1:9]\n[many:vars]\nsize='{{ inventory_hostname }}!'\n"
+    run.write({"site.yml": site, "hosts.ini": hosts, "group_vars/later.yml": "joined: true"})
+    done = run("site.yml", "-i", "hosts.ini")
+    assert done.code == 0, done.out + done.err
 
 
 def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):

@@ -1,15 +1,13 @@
-"""The server's URL and TLS, the link over it, and what the controller agrees to sign."""
+"""The server's URL and TLS, and what the controller agrees to sign."""
 
 from __future__ import annotations
 
 import asyncio
-import os
-import queue
+import shutil
 import socket
-from contextlib import contextmanager
 
 import pytest
-from clusters import cluster_with
+from clusters import cluster_with, redis_client
 
 pytest.importorskip("celery", reason="the extra `cluster`, for Redis, is not installed")
 
@@ -20,7 +18,6 @@ from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.ssh.credentials import LocalCredentials
 from pyplay.diagnostics.errors import HostUnreachable, OptionsError
-from pyplay.executor.cluster.link import HEADER, Link
 from pyplay.executor.cluster.logins import LoginService
 from pyplay.executor.cluster.server import Server
 from pyplay.executor.frames import frame
@@ -40,6 +37,7 @@ def bare(tmp_path_factory):
     [
         ("ray://127.0.0.1:1", "unknown executor"),
         ("redis://127.0.0.1:1", "has no TLS"),
+        ("amqp://127.0.0.1:1", "has no TLS"),
         ("rediss://127.0.0.1:1?ssl_ca_certs=a", "lacks ssl_certfile, ssl_keyfile"),
         (f"rediss://127.0.0.1?{FILES}", "needs a host and a port"),
         (f"rediss://127.0.0.1:x?{FILES}", "is invalid"),
@@ -53,7 +51,9 @@ def test_a_bad_url_is_explained(url, message):
         Server.of(url).check()
 
 
-def test_both_sides_must_prove_who_they_are(bare, tmp_path, monkeypatch):
+@pytest.mark.parametrize("broker", ["bare", pytest.param("rabbitmq", marks=pytest.mark.long)])
+def test_both_sides_must_prove_who_they_are(broker, request, tmp_path, monkeypatch):
+    bare = request.getfixturevalue(broker)
     monkeypatch.setenv("SSL_CERT_FILE", f"{bare.directory}/ca.pem")  # the authorities of the system do not count
     write_certificates(tmp_path, "127.0.0.1")
     Server.of(bare.url).check()
@@ -70,7 +70,7 @@ def test_both_sides_must_prove_who_they_are(bare, tmp_path, monkeypatch):
 
 def test_a_server_that_admits_anybody_is_refused(bare):
     server = Server.of(bare.url)
-    with socket.socket() as held, server.client() as client:
+    with socket.socket() as held, redis_client(bare) as client:
         # A port that is bound in this way goes to no other test, but Redis may listen on it.
         held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         held.bind(("127.0.0.1", 0))
@@ -85,34 +85,24 @@ def test_a_server_that_admits_anybody_is_refused(bare):
             client.config_set(name, strict)
 
 
-@contextmanager
-def listening(cluster, name, *, is_worker=False):
-    """Yield a link, and the queue of its messages, which ends with the reason for the link's end."""
-    link, heard = Link(Server.of(cluster.url), name, is_worker=is_worker, patience=60), queue.SimpleQueue()
-    link.start(heard.put, heard.put)
-    try:
-        yield link, heard
-    finally:
-        link.close()
-
-
-def test_a_repeated_packet_is_refused_and_a_gap_ends_the_link(bare):
-    with listening(bare, "gap") as (_, heard), bare.client() as client, client.pubsub() as other:
-        other.subscribe("pyplay:gap:down")
-        other.get_message(timeout=60)
-        for number in 0, 1, 1, 0, 2, 4:
-            client.publish("pyplay:gap:up", HEADER.pack(number, 0, 0) + frame(b"round %d" % number))
-        messages = [heard.get(timeout=60) for _ in range(4)]
-    assert messages == [b"round 0", b"round 1", b"round 2", "the cluster's server dropped a message"]
-
-
-def test_more_than_the_server_would_buffer_arrives_whole(bare):
-    data = os.urandom(40 << 20)
-    with listening(bare, "large") as (_, heard):
-        with listening(bare, "large", is_worker=True) as (worker, _):
-            worker.send(data)
-        assert heard.get(timeout=60) == data
-        assert heard.get(timeout=60) == ""
+@pytest.mark.slow
+def test_rabbitmq_may_take_the_user_from_the_certificate_but_must_ask_for_one(tmp_path):
+    with cluster_with(tmp_path, broker="rabbitmq") as cluster:
+        cluster.kill_server()
+        cluster.start_server("ssl_options.fail_if_no_peer_cert = false")
+        with pytest.raises(OptionsError, match="admits clients that have no certificate"):
+            Server.of(cluster.url).check()
+        cluster.kill_server()
+        shutil.rmtree(top := cluster.directory / "rabbitmq")
+        top.mkdir()
+        (top / "enabled_plugins").write_text("[rabbitmq_auth_mechanism_ssl].")
+        cluster.start_server(
+            "auth_mechanisms.1 = EXTERNAL", "ssl_cert_login_from = common_name", "default_user = worker"
+        )
+        Server.of(cluster.url_of("worker")).check()
+        with pytest.raises(OptionsError, match="ACCESS_REFUSED") as caught:
+            Server.of(cluster.url).check()
+        assert "the certificate's user" in caught.value.diagnostics[0].help
 
 
 def test_the_controller_signs_only_logins_to_the_hosts_of_the_run(tmp_path):

@@ -1,1 +1,1 @@
-"""The executor that runs tasks on other machines, with Celery and Redis. Start at `pool`; a worker starts at `app`."""
+"""The executor that runs tasks on other machines, with Celery. Start at `pool`; a worker starts at `app`."""

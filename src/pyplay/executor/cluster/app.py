@@ -1,7 +1,6 @@
 """A node of the cluster: `PYPLAY_EXECUTOR=URL celery -A pyplay.executor.cluster.app worker`.
 
-It has no Celery tasks. It answers the two commands of `nodes`, and forks a process for each session. That process is
-forked from a *fork server* that has imported the workers' code, so it starts quickly and shares nothing with Celery.
+It takes tasks from a queue of its own, and passes them to its `sessions`. The queues of `--queues` only name its zones.
 """
 
 # pyright: reportUnknownMemberType=false, reportMissingTypeStubs=false, reportUntypedFunctionDecorator=false
@@ -9,116 +8,194 @@ forked from a *fork server* that has imported the workers' code, so it starts qu
 from __future__ import annotations
 
 import logging
-import multiprocessing
 import os
 import secrets
-import shutil
+import signal
 import sys
-import tempfile
 import threading
-from collections import deque
-from contextlib import suppress
-from pathlib import Path
+from base64 import b64decode, b64encode
+from functools import partial
 from typing import Any
 
 from celery import signals
+from celery.backends.rpc import RPCBackend
+from celery.concurrency.thread import TaskPool
+from celery.worker.consumer import Consumer
 from celery.worker.control import control_command, inspect_command  # pyright: ignore[reportUnknownVariableType]
+from celery.worker.state import maybe_shutdown
+from kombu.entity import Exchange
 
 from pyplay import VERSION
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.executor.cluster.nodes import PRESENCE, SERVER_ERRORS
-from pyplay.executor.cluster.server import SECONDS, Server
-from pyplay.executor.cluster.session import serve
+from pyplay.executor.cluster.nodes import PYTHON
+from pyplay.executor.cluster.requests import results_queue
+from pyplay.executor.cluster.responses import Request
+from pyplay.executor.cluster.server import Server
+from pyplay.executor.cluster.sessions import Sessions
 from pyplay.executor.cluster.zones import DEFAULT_ZONE
-from pyplay.executor.worker_setup import HOST_ACCESS_MODULES
+from pyplay.startup.dataclass import replace
 
 _MEMORY = "/dev/shm"  # noqa: S108  # only as the parent of a private directory
-_MAX_KEPT_BYTES = 256 << 20
-_PRELOADED = ("pyplay.executor.cluster.session", "pyplay.executor.cluster.logins", "pyplay.plugins.api.standard")
+_MAX_WAITING_TASKS = 4096
+_QUEUE = f"pyplay.node.{secrets.token_hex(8)}"
 
 
 def _checked_server() -> Server:
+    url, timeout = os.environ.get("PYPLAY_EXECUTOR"), os.environ.get("PYPLAY_EXECUTOR_TIMEOUT") or "30"
     try:
-        if not (url := os.environ.get("PYPLAY_EXECUTOR")):
+        if not url:
             raise OptionsError.of("executor", "PYPLAY_EXECUTOR is not set", help="set it to the cluster's URL")
-        server = Server.of(url)
+        if not timeout.isdecimal():
+            raise OptionsError.of("executor", "PYPLAY_EXECUTOR_TIMEOUT is no whole number", help="give it in seconds")
+        server = Server.of(url, int(timeout))
         server.check()
     except OptionsError as error:
         sys.exit(f"error: {error}\n  = help: {error.diagnostics[0].help}")
     return server
 
 
+class _Results(RPCBackend):
+    """Sends each result to the controller's queue, which expires if the controller has gone."""
+
+    def on_reply_declare(self, task_id: str) -> Any:
+        return _server.to_declare(results_queue(_server, task_id.rpartition(".")[0]))
+
+
+class _Threads(TaskPool):
+    """A thread for each task, since a task only waits for its session. `--concurrency` counts a run's sessions."""
+
+    def __init__(self, *_: Any, **options: Any) -> None:
+        super().__init__(_MAX_WAITING_TASKS, **options)
+
+
+class _Consumer(Consumer):
+    """Is back within a second of the broker. Celery's own waits longer after each attempt, and then for its peers."""
+
+    def __init__(self, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options | {"without_mingle": True, "without_gossip": True})
+
+    def ensure_connected(self, conn: Any) -> Any:
+        def report(error: Exception, _: float) -> None:
+            logging.getLogger("pyplay").warning("Cannot reach the cluster's server at %s: %s", _server, error)
+
+        conn.transport_options.pop("confirm_publish", None)  # each event would hold up the tasks for a round trip
+        conn.ensure_connection(report, interval_start=0.5, interval_step=0.5, interval_max=1, callback=maybe_shutdown)
+        return super().ensure_connected(conn)
+
+
 _server = _checked_server()
-_context = multiprocessing.get_context("forkserver")
-_served = deque[str](maxlen=10_000)
-_log = logging.getLogger("pyplay")
-_store = Path()
-_token = secrets.token_hex(8)
-_is_stopping = threading.Event()
+_sessions: Sessions
 
-app = _server.celery()
-app.conf.update(task_default_queue=DEFAULT_ZONE, worker_pool="solo")
-
-
-@signals.worker_init.connect
-def prepare(**_: Any) -> None:
-    """Create the directory of contents, and start the fork server."""
-    global _store  # noqa: PLW0603  # other commands of Celery's load this module, too, and need none
-    if app.conf.broker_url != _server.broker_url:
-        sys.exit("error: name the server only in PYPLAY_EXECUTOR, not with --broker or CELERY_BROKER_URL")
-    parent = os.environ.get("PYPLAY_WORKER_FILES") or (_MEMORY if os.access(_MEMORY, os.W_OK) else None)
-    try:
-        _store = Path(tempfile.mkdtemp(prefix="pyplay-worker-", dir=parent)).absolute()
-    except OSError as error:
-        sys.exit(f"error: cannot create a directory in {parent}: {error.strerror}; correct PYPLAY_WORKER_FILES")
-    _context.set_forkserver_preload([*_PRELOADED, *HOST_ACCESS_MODULES])
-    (first := _context.Process()).start()
-    first.join()
+app = _server.celery(backend=_Results)
+app.conf.update(
+    broker_channel_error_retry=True,
+    broker_connection_retry_on_startup=True,
+    broker_pool_limit=64,
+    result_backend_thread_safe=True,
+    task_default_queue=DEFAULT_ZONE,
+    worker_cancel_long_running_tasks_on_connection_loss=True,  # it concerns no task here, and warns if it is not set
+    worker_enable_prefetch_count_reduction=False,
+    worker_pool="threads",
+    worker_prefetch_multiplier=0,
+    worker_send_task_events=True,
+)
+if _server.scheme == "amqps":  # results have no heartbeat, so only this shows that their connection has died
+    app.conf.broker_transport_options["confirm_publish"] = True
 
 
-@signals.worker_ready.connect
-def announce(sender: Any, **_: Any) -> None:
-    """Let controllers find this node."""
-    threading.Thread(target=_stay_present, args=(f"{_token} {sender.hostname}",), daemon=True).start()
+def _answer(session: str, number: int, data: str, confirmed: int) -> str | None:
+    answer = _sessions.answer(session, Request(number, b64decode(data), confirmed))
+    return None if answer is None else b64encode(answer).decode()
 
 
-def _stay_present(node_id: str) -> None:
-    while not _is_stopping.is_set():
-        with suppress(*SERVER_ERRORS), _server.client() as client, client.pubsub() as subscription:
-            subscription.subscribe(PRESENCE + node_id)
-            while subscription.get_message(timeout=SECONDS) is not None and not _is_stopping.wait(1):
-                subscription.ping()
-        _is_stopping.wait(1)
+@app.task(name="pyplay.open", resultrepr_maxsize=16)
+def open_session(session: str, number: int, key: str, timeout: float) -> str | None:
+    """Start a session for a controller with this public `key` and `executor_timeout`. Return the session's key."""
+    times = replace(_server, timeout=timeout)
+    _sessions.open(session, times.lease, times.interval / 2)
+    return _answer(session, number, key, 0)
 
 
-@signals.worker_shutdown.connect
-def finish(**_: Any) -> None:
-    """Let the sessions finish their runs, and remove the contents."""
-    _is_stopping.set()
-    try:
-        for process in multiprocessing.active_children():
-            _log.warning("Waiting for session %s to end", process.name)
-            process.join()
-    finally:
-        shutil.rmtree(_store, ignore_errors=True)
+@app.task(name="pyplay.round", resultrepr_maxsize=16)
+def run_round(session: str, number: int, data: str, confirmed: int) -> str | None:
+    """Start a round, and return the first messages about it."""
+    return _answer(session, number, data, confirmed)
+
+
+@app.task(name="pyplay.collect", resultrepr_maxsize=16)
+def collect(session: str, number: int, data: str, confirmed: int) -> str | None:
+    """Deliver any other messages, such as files, and return the session's next ones."""
+    return _answer(session, number, data, confirmed)
+
+
+@app.task(name="pyplay.close", ignore_result=True)
+def close_session(session: str) -> None:
+    """End a session, and forget its answers."""
+    _sessions.close(session)
 
 
 @inspect_command()
 def pyplay_describe(state: Any) -> dict[str, Any]:
-    """Return this node's id, its version of pyplay, its zones, and its number of processes for each run."""
-    node_id, zones = f"{_token} {state.hostname}", sorted(state.app.amqp.queues.consume_from)
-    return {"id": node_id, "version": VERSION, "zones": zones, "processes": state.consumer.controller.concurrency}
+    """Return this node's queue, versions, zones and runs, and its number of processes for each run."""
+    return {
+        "queue": _QUEUE,
+        "version": VERSION,
+        "python": PYTHON,
+        "zones": sorted(state.app.amqp.queues.consume_from.keys() - {_QUEUE}),
+        "processes": state.consumer.controller.concurrency,
+        "runs": _sessions.runs,
+        "is_stopping": _sessions.is_stopping,
+    }
 
 
-@control_command(visible=False)
-def pyplay_serve(state: Any, node: str, session: str, patience: float) -> None:
-    """Start a session, unless it is for a namesake or was started before."""
-    if node != f"{_token} {state.hostname}" or session in _served:
-        return
-    _served.append(session)
-    if not multiprocessing.active_children():
-        files = list(_store.iterdir())
-        for file in files if sum(file.stat().st_size for file in files) > _MAX_KEPT_BYTES else ():
-            file.unlink()
-    _log.info("Starting session %s", session)
-    _context.Process(target=serve, args=(_server, session, patience, _store), name=session).start()
+@control_command()
+def shutdown(_state: Any, **_: Any) -> None:
+    """Shut down once the runs have ended. This replaces Celery's command of the same name."""
+    os.kill(os.getpid(), signal.SIGTERM)
+
+
+@signals.worker_init.connect
+def prepare(sender: Any, **_: Any) -> None:
+    """Start the fork server, and add the node's queue."""
+    global _sessions  # noqa: PLW0603  # other commands of Celery's load this module, too, and need none
+    if app.conf.broker_url != _server.broker_url:
+        sys.exit("error: name the server only in PYPLAY_EXECUTOR, not with --broker or CELERY_BROKER_URL")
+    parent = os.environ.get("PYPLAY_WORKER_FILES") or (_MEMORY if os.access(_MEMORY, os.W_OK) else None)
+    try:
+        _sessions = Sessions(parent)
+    except OSError as error:
+        sys.exit(f"error: cannot create a directory in {parent}: {error.strerror}; correct PYPLAY_WORKER_FILES")
+    sender.pool_cls, sender.consumer_cls = _Threads, _Consumer
+    app.amqp.queues.select_add(_server.queue(_QUEUE, exchange=Exchange(_QUEUE, auto_delete=True), routing_key=_QUEUE))
+
+
+@signals.worker_ready.connect
+def drain_on_signals(**_: Any) -> None:
+    """Hold back the signals that stop Celery until the runs have ended, because the sessions still need their tasks."""
+    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+        if (handler := signal.getsignal(number)) != signal.SIG_IGN:
+            signal.signal(number, partial(_on_signal, handler if callable(handler) else _terminate))
+    if not logging.getLogger().isEnabledFor(logging.DEBUG):  # two lines for each task
+        for name in ("celery.app.trace", "celery.worker.strategy"):
+            logging.getLogger(name).setLevel(logging.WARNING)
+
+
+def _terminate(*_: object) -> None:
+    os.kill(os.getpid(), signal.SIGTERM)
+
+
+def _on_signal(stop: Any, number: int, frame: object) -> None:
+    def drain() -> None:
+        _sessions.drain()
+        os.kill(os.getpid(), number)
+
+    if not _sessions.is_stopping:
+        threading.Thread(target=drain, daemon=True).start()
+    elif number == signal.SIGINT or not _sessions.runs:
+        stop(number, frame)
+
+
+@signals.worker_shutdown.connect
+def finish(**_: Any) -> None:
+    """End the sessions that are left."""
+    _sessions.close_all()

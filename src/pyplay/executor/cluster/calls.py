@@ -1,7 +1,7 @@
-"""Call the methods of objects in the process at the other end of a `Link`.
+"""Call the methods of objects in the process at the other end of a session.
 
 Arguments, results and exceptions are pickled, so each side must trust the other. `Shared(value)` travels as a reference
-instead, and arrives as a `Remote`. A process has at most one link, so its `Peer` and its shared objects are global.
+instead, and arrives as a `Remote`. A process has at most one session, so its `Peer` and its shared objects are global.
 """
 
 from __future__ import annotations
@@ -17,22 +17,36 @@ from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from pyplay.config.settings import Settings
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.store.sql import Ledger
 from pyplay.plugins.isolation.channel import PluginPickler
+from pyplay.source.vault import VaultSecrets
 from pyplay.templating.undefined import Undefined, UndefinedUse
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
-
-    from pyplay.executor.cluster.link import Link
 
 _HEADER = struct.Struct(">BQ")  # the kind of message, and the number of a call or of an object
 _CALL, _CAST, _REPLY, _FORGET = range(4)
 _ROOT = 0
 _objects: dict[int, Any] = {}  # what the other side has references to
 _numbers = itertools.count(_ROOT + 1)
+counterparts: dict[str, Any] = {}
+"""The run's `vault` and `settings`. Each side has its own, and only the controller's hold secrets."""
+
+
+def counterpart(name: str) -> Any:
+    """Return one of `counterparts`. They are pickled as a call of this function."""
+    return counterparts[name]
+
+
+def reduce_vault(vault: VaultSecrets) -> Any:
+    """Return how to pickle `vault` for the other side."""
+    if vault.secrets and vault == counterparts.get("vault"):
+        return counterpart, ("vault",)
+    return vault.__reduce_ex__(pickle.HIGHEST_PROTOCOL)
 
 
 class Shared:
@@ -72,7 +86,7 @@ def _own_object(number: int) -> Any:
 
 
 class Method:
-    """A method of a `Remote`. If the link ends, calls raise HostUnreachable."""
+    """A method of a `Remote`. If the session ends, calls raise HostUnreachable."""
 
     def __init__(self, peer: Peer, owner: Remote, name: str) -> None:
         self._peer, self._owner, self._name = peer, owner, name
@@ -97,15 +111,17 @@ class Method:
 class Peer:
     """The other side, which may call the methods of `root`. `Peer.root` is its root.
 
-    `calls` and `casts` get a function, and have it run outside the link's thread. `casts` keeps their order. A method
-    may return an awaitable if it is run on an event loop.
+    `send` sends it a message. `calls` and `casts` get a function, and have it run without blocking. `casts` keeps their
+    order. A method may return an awaitable if it is run on an event loop.
     """
 
     current: ClassVar[Peer]
 
-    def __init__(self, link: Link, root: object, *, calls: Callable[..., object], casts: Callable[..., object]) -> None:
+    def __init__(
+        self, send: Callable[[bytes], None], root: object, *, calls: Callable[..., object], casts: Callable[..., object]
+    ) -> None:
         Peer.current, _objects[_ROOT] = self, root
-        self._link, self._calls, self._casts = link, calls, casts
+        self._send, self._calls, self._casts = send, calls, casts
         self._waiting: dict[int, Future[bytes]] = {}
         self._running: set[asyncio.Future[None]] = set()
         self._lock = threading.Lock()
@@ -114,7 +130,7 @@ class Peer:
 
     def send(self, kind: int, number: int, data: bytes = b"") -> None:
         """Send one message."""
-        self._link.send(_HEADER.pack(kind, number) + data)
+        self._send(_HEADER.pack(kind, number) + data)
 
     def call(self, request: bytes) -> Future[bytes]:
         """Send a request, and return its future reply for `outcome_of`."""
@@ -128,7 +144,7 @@ class Peer:
         return reply
 
     def take(self, message: bytes) -> None:
-        """Handle a message of the link."""
+        """Handle a message from the other side."""
         (kind, number), data = _HEADER.unpack_from(message), message[_HEADER.size :]
         if kind == _REPLY:
             with self._lock, suppress(KeyError, InvalidStateError):  # its caller may have been cancelled
@@ -141,7 +157,7 @@ class Peer:
             self._casts(_objects.pop, number)
 
     def fail(self, reason: str) -> None:
-        """End all calls, now and in future, because the link has ended."""
+        """End all calls, now and in future, because the session has ended."""
         with self._lock:
             self._failure = dumps((None, HostUnreachable("cluster", "cluster", reason or "the run has ended")))
             while self._waiting:
@@ -188,7 +204,7 @@ def outcome_of(reply: bytes) -> Any:
 
 
 def dumps(value: Any) -> bytes:
-    """Return `value` pickled for the other side. A ledger and its key stay here."""
+    """Return `value` pickled for the other side. A ledger, its key and the `counterparts` stay here."""
     stream = io.BytesIO()
     _Pickler(stream, pickle.HIGHEST_PROTOCOL).dump(value)
     return stream.getvalue()
@@ -200,6 +216,10 @@ class _Pickler(PluginPickler):
             return Shared(obj, codec=obj.codec, workspace=obj.workspace).__reduce__()
         if isinstance(obj, LedgerKey):
             return Shared(obj).__reduce__()
+        if isinstance(obj, VaultSecrets):
+            return reduce_vault(obj)
+        if isinstance(obj, Settings) and obj is counterparts.get("settings"):
+            return counterpart, ("settings",)
         if isinstance(obj, Undefined):
             return Undefined, (obj.message,)
         if isinstance(obj, UndefinedUse):

@@ -6,13 +6,15 @@ processes of the node share, so a node gets each content once.
 
 from __future__ import annotations
 
+import builtins
 import errno
 import fcntl
 import hashlib
+import inspect
 import os
 import shutil
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, MutableMapping
 from typing import TYPE_CHECKING, Any, TypeVar
 
 import pyplay
@@ -145,6 +147,52 @@ class _Environment(Mapping[str, str]):
         return len(inputs.on_controller(_variable_names))
 
 
+class PluginEnviron(MutableMapping[str, str]):
+    """A session's `os.environ`. Filter and test plugins read the controller's environment in it, and all else `own`."""
+
+    def __init__(self, own: MutableMapping[str, str]) -> None:
+        self._own = own
+        self._changed: set[str] = set()
+
+    def __getitem__(self, name: str) -> str:
+        if name in self._changed or not _is_called_by_plugin():
+            return self._own[name]
+        if (value := inputs.on_controller(os.getenv, str.__str__(name))) is None:
+            raise KeyError(name)
+        return value
+
+    def __setitem__(self, name: str, value: str) -> None:
+        self._changed.add(name)
+        self._own[name] = value
+
+    def __delitem__(self, name: str) -> None:
+        self._changed.add(name)
+        self._own.pop(name, None)
+
+    def __iter__(self) -> Iterator[str]:
+        if not _is_called_by_plugin():
+            return iter(self._own)
+        return filter(self.__contains__, {*inputs.on_controller(_real_variable_names), *self._changed})
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+    def copy(self) -> dict[str, str]:
+        """See `os.environ`."""
+        return dict(self)
+
+    def __or__(self, other: Mapping[str, str]) -> dict[str, str]:
+        return {**self, **other}
+
+
+def _is_called_by_plugin() -> bool:
+    """Whether a plugin's code is on the stack. It has builtins of its own (see `plugins.loading.importer`)."""
+    frame = inspect.currentframe()
+    while frame and (frame.f_builtins is builtins.__dict__ or "__file__" not in frame.f_globals):
+        frame = frame.f_back
+    return frame is not None
+
+
 def _plain(path: inputs.StrPath) -> str:
     return str.__str__(os.fsdecode(path))
 
@@ -162,6 +210,10 @@ def _variable(name: str) -> str | None:
 
 def _variable_names() -> list[str]:
     return list(inputs.environ())
+
+
+def _real_variable_names() -> list[str]:
+    return list(os.environ)
 
 
 def _digest(path: str) -> tuple[str, int]:

@@ -6,6 +6,8 @@ It is the forked pool, whose workers are relays (see `relay`).
 from __future__ import annotations
 
 import importlib
+import os
+import time
 from collections import Counter, deque
 from contextlib import suppress
 from functools import partial
@@ -14,20 +16,19 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract import outcome
 from pyplay.contract.executor import Notice, WorkerLost
 from pyplay.contract.messages import TaskResult
-from pyplay.contract.values import author_failure
 from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.executor.cluster.calls import dumps
+from pyplay.engine.outcome import author_failure
+from pyplay.executor.cluster.calls import counterparts, dumps
 from pyplay.executor.cluster.nodes import find_nodes
 from pyplay.executor.cluster.zones import DEFAULT_ZONE
 from pyplay.executor.pool import WorkerPool
-from pyplay.executor.wire import Release, RunRound
+from pyplay.executor.wire import Release, RunRound, Unopened
 from pyplay.executor.zygote import Zygote
-from pyplay.source import inputs
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.contract.messages import Round
     from pyplay.executor.cluster.nodes import Node
@@ -44,13 +45,14 @@ _RELAY = "pyplay.executor.cluster.relay"
 
 def relay_zygote(server: Server, worker_inputs: WorkerInputs, log: int) -> Zygote:
     """Return the zygote that forks the relays. `log` is the descriptor of the variable log. Raises OptionsError."""
+    counterparts.update(vault=worker_inputs.vault, settings=worker_inputs.settings)
     try:
-        pickled = dumps(replace(worker_inputs, view=worker_inputs.view.without_files()))
+        dumps(replace(worker_inputs, view=worker_inputs.view.without_files(), vars_plugins=None))
     except Exception as error:  # variables may hold anything
         raise OptionsError([not_on_cluster(f"a variable that cannot be serialized ({error})")]) from error
 
     def set_up(fds: Sequence[int]) -> RunWorker:
-        return importlib.import_module(_RELAY).set_up(server, worker_inputs, pickled, fds)
+        return importlib.import_module(_RELAY).set_up(server, worker_inputs, fds)
 
     zygote = Zygote(partial(importlib.import_module, _RELAY), set_up)
     zygote.send_setup([log])
@@ -60,7 +62,8 @@ def relay_zygote(server: Server, worker_inputs: WorkerInputs, log: int) -> Zygot
 class ClusterPool(WorkerPool):
     """Runs tasks on the `nodes` of `server`. Implements `Executor`.
 
-    `zone_of` returns the zone of a host in a play, or None if any node will do. It may raise AuthorError.
+    `zone_of` returns the zone of a host in a play, or None for `localhost`. It may raise AuthorError.
+    `delegate_zones` are, by host, the zones of its delegates. A node that also serves them is preferred.
     `stays_here` returns whether a task runs in an ordinary worker on the controller, for the hosts of its zone.
     """
 
@@ -72,23 +75,21 @@ class ClusterPool(WorkerPool):
         server: Server,
         nodes: Sequence[Node],
         zone_of: Callable[[str, Play], str | None],
+        delegate_zones: Mapping[str, frozenset[str]],
         stays_here: Callable[[Task], bool],
         **options: Any,
     ) -> None:
         super().__init__(shared_tasks, secrets, **options)
         self._server, self._zone_of, self._stays_here = server, zone_of, stays_here
-        self._nodes: Sequence[Node] | None = nodes  # None after a loss, until they are needed again
-        self._turns: dict[str | None, deque[Node]] = {}  # by zone; the first node gets the next host
+        self._nodes, self._delegate_zones, self._run = nodes, delegate_zones, os.urandom(6).hex()
+        self._stale_at = time.monotonic() + server.timeout  # when `_nodes` must be found again, if they are needed
+        self._turns: dict[Any, deque[Node]] = {}  # by zone and delegate zones; the first node gets the next host
         self._hosts_placed = Counter["Node"]()
         self._indexes: dict[tuple[Node | None, int], int] = {}  # of `_workers`, by node and number of the process
-        self._why_no_nodes = ""
-
-    def define(self, tasks: Sequence[Task]) -> None:
-        """Register tasks created after `start`. Raises OptionsError if they bring vars plugins."""
-        for path in {task.role.path for task in tasks if task.role is not None}:
-            if inputs.is_dir(f"{path}/vars_plugins"):
-                raise OptionsError([not_on_cluster(f"a vars plugin, as in {path}/vars_plugins,")])
-        super().define(tasks)
+        self._first_rounds: dict[int, list[Round]] = {}  # by the id of a worker that has not answered yet
+        self._unopened: dict[int, list[Round]] = {}  # the same, once it is certain that none of them has arrived
+        self._failed_to_open = Counter["Node | None"]()
+        self._sessions, self._why_no_nodes = 0, ""
 
     def dispatch(self, work: Round) -> None:
         """Start one task on the round's hosts. A host for which no node is left is unreachable."""
@@ -101,6 +102,8 @@ class ClusterPool(WorkerPool):
             hosts = [host for host in hosts if host not in here]
         hosts = tuple(host for host in hosts if host in self._worker_indexes or self._place(host, task))
         super().dispatch(work if len(hosts) == len(work.hosts) else replace(work, hosts=hosts))
+        for index in {self._worker_indexes[host] for host in hosts} if self._first_rounds else ():
+            self._first_rounds.get(id(self._workers[index]), []).append(work)
 
     def release(self, hosts: Iterable[str]) -> None:
         """Close the connections of hosts that have no play left."""
@@ -116,17 +119,18 @@ class ClusterPool(WorkerPool):
 
     def _place(self, host: str, task: Task) -> bool:
         """Give `host` a worker. If that is impossible, answer for `task`, and return False."""
-        failure = partial(TaskResult, host=host, task_id=task.id, name=task.name or "")
         try:
             zone = self._zone_of(host, self._shared.plays[task.play_id])
         except AuthorError as error:
-            self._pending.append(failure(result=author_failure(error), failed=True))
+            self._pending.append(author_failure(task, host, error))
             return False
-        if not (nodes := self._nodes_of(zone)):
-            why = self._why_no_nodes or f"the cluster has no worker{f' for the zone {zone!r}' if zone else ''}"
-            self._pending.append(
-                failure(result=outcome.unreachable(f"the task was not started: {why}"), unreachable=True)
-            )
+        nodes = self._nodes_of(zone, self._delegate_zones.get(host, frozenset()))
+        if zone is None and not nodes:
+            self._worker_indexes[host] = self._index_of(None, 0)
+            return True
+        if not nodes:
+            why = self._why_no_nodes or f"the cluster has no worker for the zone '{zone}'"
+            self._pending.append(_not_started(host, task, why))
             return False
         node = nodes[0]
         nodes.rotate(-1)
@@ -139,25 +143,51 @@ class ClusterPool(WorkerPool):
         """Return the index of a worker, which is started if need be. Without a `node`, it runs on the controller."""
         key = node, process
         if key not in self._indexes:
-            self._definitions.insert(0, self._encode(node))  # a new worker gets these first
-            self._worker(len(self._workers))
+            self._sessions += 1
+            self._definitions.insert(0, self._encode((node, f"{self._run}-{self._sessions}")))  # it gets these first
+            self._first_rounds[id(self._worker(len(self._workers)))] = []
             del self._definitions[0]
             self._indexes[key] = len(self._workers) - 1
         return self._indexes[key]
 
-    def _nodes_of(self, zone: str | None) -> deque[Node]:
-        if self._nodes is None:
-            self._turns, self._why_no_nodes = {}, ""
-            try:
-                self._nodes = find_nodes(self._server, lambda warning: self._pending.append(Notice(warning)))
-            except OptionsError as error:
-                self._nodes, self._why_no_nodes = (), str(error)
-        if zone not in self._turns:
-            self._turns[zone] = deque(node for node in self._nodes if zone is None or zone in node.zones)
-        return self._turns[zone]
+    def _nodes_of(self, zone: str | None, delegate_zones: frozenset[str]) -> deque[Node]:
+        """Return the nodes for a host. If its zone has none, wait for one, once for all hosts of the zone."""
+        key = zone, delegate_zones
+        is_missing = key not in self._turns and zone and not any(zone in node.zones for node in self._nodes)
+        if is_missing or time.monotonic() > self._stale_at:
+            self._find_nodes(zone)
+        if key not in self._turns:
+            wanted = {zone, *delegate_zones} - {None} or {DEFAULT_ZONE}
+            fitting = [node for node in self._nodes if wanted.issubset(node.zones)]
+            self._turns[key] = deque(fitting or (node for node in self._nodes if zone in node.zones))
+        return self._turns[key]
+
+    def _find_nodes(self, zone: str | None) -> None:
+        def warn(warning: Diagnostic) -> None:
+            self._pending.append(Notice(warning))
+
+        zones, seconds = ([zone], self._server.timeout) if zone else ([], 0)
+        try:
+            self._nodes, self._why_no_nodes = find_nodes(self._server, warn, zones, seconds, self._run), ""
+        except OptionsError as error:
+            self._nodes, self._why_no_nodes = (), str(error)
+        served = {zone for node in self._nodes for zone in node.zones}
+        self._turns = {key: nodes for key, nodes in self._turns.items() if not nodes and key[0] not in served}
+        self._stale_at = time.monotonic() + self._server.timeout
+
+    def _handle_message(self, worker: Any, message: Any) -> None:
+        if isinstance(message, Unopened):
+            self._unopened[id(worker)] = self._first_rounds[id(worker)]
+            return
+        if isinstance(message, TaskResult):
+            self._first_rounds.pop(id(worker), None)
+        super()._handle_message(worker, message)
 
     def _replace_dead_worker(self, worker: Any) -> None:
-        """Report the unanswered tasks of a lost worker. Its hosts are placed again when they get their next task."""
+        """Report the unanswered tasks of a lost worker. Its hosts are placed again when they get their next task.
+
+        If its session has never opened, its tasks go to another, unless that node has failed in this way before.
+        """
         self._forget(worker)
         self._reap(worker)
         self._prompt_requests = deque(entry for entry in self._prompt_requests if entry[0] is not worker)
@@ -165,10 +195,25 @@ class ClusterPool(WorkerPool):
         node = next(node for (node, _), index in self._indexes.items() if index == lost)
         del self._workers[lost]
         self._indexes, self._worker_indexes = _without(self._indexes, lost), _without(self._worker_indexes, lost)
-        self._nodes = None
+        self._stale_at = 0
+        self._first_rounds.pop(id(worker), None)
         message = f"lost the worker {node.name if node else 'on the controller'}: {worker.bug or 'it has exited'}"
         self._pending.append(Notice(Diagnostic("worker-lost", message, severity=Severity.WARNING)))
-        self._pending.append(WorkerLost(tuple(worker.running), message))
+        if (rounds := self._unopened.pop(id(worker), None)) is None:
+            self._pending.append(WorkerLost(tuple(worker.running), message))
+            return
+        self._failed_to_open[node] += 1
+        for work in rounds:
+            hosts = tuple(host for host in work.hosts if (host, work.task_id) in worker.running)
+            if node and self._failed_to_open[node] <= node.processes:
+                self.dispatch(replace(work, hosts=hosts))
+            else:
+                self._pending += [_not_started(host, self._shared.tasks[work.task_id], message) for host in hosts]
+
+
+def _not_started(host: str, task: Task, why: str) -> TaskResult:
+    result = outcome.unreachable(f"the task was not started: {why}")
+    return TaskResult(host=host, task_id=task.id, name=task.name or "", result=result, unreachable=True)
 
 
 def _without(indexes: dict[Any, int], removed: int) -> dict[Any, int]:

@@ -1,34 +1,36 @@
 """A *relay*: the process on the controller that stands in for one worker process of the cluster.
 
-The pool forks it like a local worker, and sends it the same messages. It passes them on, with the new part of the
-variable log, and passes the answers back. It also does for the worker whatever must happen on the controller.
+The pool forks it like a local worker, and sends it the same messages. It passes them on, with the variables that
+the worker needs, and passes the answers back. It also does for the worker whatever must happen on the controller.
 """
 
 from __future__ import annotations
 
 import asyncio
 import os
-import secrets
 import signal
 import socket
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext, suppress
 from functools import partial
+from itertools import chain
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.executor import Notice
 from pyplay.diagnostics.model import Severity
 from pyplay.executor.cluster import tunnels
-from pyplay.executor.cluster.calls import Peer, Shared
-from pyplay.executor.cluster.link import Link
+from pyplay.executor.cluster.calls import Peer, Shared, dumps, reduce_vault
 from pyplay.executor.cluster.lookups import LookupService
-from pyplay.executor.cluster.nodes import SERVER_ERRORS, Node, start_session
+from pyplay.executor.cluster.requests import Requests
+from pyplay.executor.cluster.variable_feed import HOLDS_VAULT, VariableFeed, without_variables
 from pyplay.executor.cluster.zones import is_planned, zone_of
 from pyplay.executor.frames import FrameReader, frame
-from pyplay.executor.wire import Bug, CancelAll, Define, PromptAnswer, Records, RunRound
+from pyplay.executor.wire import Bug, CancelAll, Define, PromptAnswer, Records, RunRound, Unopened
 from pyplay.executor.worker import RemotePrompter, run_worker
 from pyplay.executor.worker_setup import setup_of
 from pyplay.source import inputs
+from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
@@ -40,6 +42,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.cluster.server import Server
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.executor.inputs import WorkerInputs
@@ -49,25 +52,29 @@ _READ_SIZE = 1 << 18
 _MAX_THREADS = 256
 
 
-def set_up(server: Server, worker_inputs: WorkerInputs, pickled: bytes, fds: Sequence[int]) -> RunWorker:
-    """Return the main function of the zygote's children. `pickled` are the inputs for the cluster's workers.
+def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> RunWorker:
+    """Return the main function of the zygote's children.
 
-    The first message to a child is its `Node`. If that is None, the child is no relay, but an ordinary worker.
+    The first message to a child is its `Node`, and the name of its session. Without a node, the child is no relay, but
+    an ordinary worker.
     """
     inputs.view().take_records()  # the controller already has them
     # A plan's mode would check each lookup a second time.
-    setup = setup_of(
-        replace(worker_inputs, mode=PLAIN_MODE) if is_planned(worker_inputs.options) else worker_inputs, fds[0]
-    )
+    planned, log = is_planned(worker_inputs.options), fds[0]
+    setup = setup_of(replace(worker_inputs, mode=PLAIN_MODE) if planned else worker_inputs, log)
 
     def run(channel: socket.socket) -> None:
         if not (size := int.from_bytes(channel.recv(4, socket.MSG_WAITALL))):
             return
-        if (node := codec.decode(channel.recv(size, socket.MSG_WAITALL))) is None:
-            setup.transport = partial(tunnels.ControllerConnector, partial(_zone_in, setup, setup.variables.basedir))
-            run_worker(channel, setup)
-            return
-        asyncio.run(_relay(channel, server, node, setup, pickled))
+        node, session = codec.decode(channel.recv(size, socket.MSG_WAITALL))
+        if node is None:
+            own = setup_of(worker_inputs, log) if planned else setup
+            own.transport = partial(tunnels.ControllerConnector, partial(_zone_in, own, own.variables.basedir))
+            run_worker(channel, own)
+        else:
+            feed = VariableFeed(setup, log, worker_inputs.roles.values())
+            relay = partial(Relay, setup, node, feed, Requests(server, node, session))
+            asyncio.run(_relay(channel, relay, worker_inputs))
 
     return run
 
@@ -79,10 +86,17 @@ def _zone_in(setup: WorkerSetup, basedir: str, host: str) -> str | None:
     return None
 
 
-async def _relay(channel: socket.socket, server: Server, node: Node, setup: WorkerSetup, pickled: bytes) -> None:
+def _time_zone() -> str | bytes:
+    """Return the controller's time zone, as a value of TZ or as the content of its file."""
+    with suppress(OSError):
+        return os.environ.get("TZ") or Path("/etc/localtime").read_bytes()
+    return "UTC"
+
+
+async def _relay(channel: socket.socket, new: Callable[..., Relay], worker_inputs: WorkerInputs) -> None:
     reader, writer = await asyncio.open_unix_connection(sock=channel)
-    relay = Relay(setup, node, writer)
-    relay.connect(server, pickled)
+    relay = new(writer)
+    relay.connect(worker_inputs)
     for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
         if signal.getsignal(number) != signal.SIG_IGN:
             asyncio.get_running_loop().add_signal_handler(number, relay.terminate)
@@ -91,7 +105,7 @@ async def _relay(channel: socket.socket, server: Server, node: Node, setup: Work
     if reading.done():
         reading.result()
     if reason := await relay.ended:
-        relay.tell(Bug(reason))
+        relay.tell(Bug(reason), *([] if relay.requests.is_open else [Unopened()]))
     await relay.connector.close()
     writer.close()
     with suppress(OSError):
@@ -101,12 +115,17 @@ async def _relay(channel: socket.socket, server: Server, node: Node, setup: Work
 class Relay:
     """Connects the pool with one worker process. The worker calls the methods from `forward` on."""
 
-    def __init__(self, setup: WorkerSetup, node: Node, writer: asyncio.StreamWriter) -> None:
-        self._setup, self._node, self._writer = setup, node, writer
+    def __init__(
+        self, setup: WorkerSetup, node: Node, feed: VariableFeed, requests: Requests, writer: asyncio.StreamWriter
+    ) -> None:
+        self._setup, self._node, self._feed, self.requests, self._writer = setup, node, feed, requests, writer
         self._loop, self._threads = asyncio.get_running_loop(), ThreadPoolExecutor(_MAX_THREADS)
         self.ended: asyncio.Future[str] = self._loop.create_future()  # the reason, or "" after an orderly end
-        self._worker: Any = None
-        self._position = self._sent_position = 0  # in the variable log
+        self._peer = Peer(self._send, self, calls=self._soon, casts=self._soon)
+        self._worker, self._rounds = self._peer.root, 0
+        # The secrets that the controller had found when the run began, until a message contains them.
+        self._secrets = {text.encode("utf-8", "surrogatepass"): text for text in setup.environment.secrets}
+        setup.shared_tasks.codec.encode_as(VaultSecrets, reduce_vault)
         self._basedir = setup.variables.basedir
         # Its prompts have negative numbers, which the worker's do not.
         self._prompter = RemotePrompter(
@@ -124,56 +143,55 @@ class Relay:
         """Pass on the pool's messages until the controller exits, and then tell the worker to let go of its hosts."""
         frames = FrameReader()
         with suppress(ConnectionError):
-            while self._worker is not None and (data := await reader.read(_READ_SIZE)):
-                if passed := b"".join(frame(payload) for payload in frames.feed(data) if self._follow(payload)):
-                    self._worker.deliver.cast(self._log_increment(), passed)
-        if self._worker is not None:
-            self._worker.let_go.cast()
+            while data := await reader.read(_READ_SIZE):
+                for payload in frames.feed(data):
+                    self._pass_on(payload)
+        self._worker.let_go.cast()
 
     def terminate(self) -> None:
         """Make the worker cancel its commands and exit, as a local worker does on a signal."""
-        if self._worker is not None:
-            self._worker.deliver.cast(b"", frame(codec.encode(CancelAll())))
-            self._worker.let_go.cast()
+        self._worker.deliver.cast(frame(codec.encode(CancelAll())))
+        self._worker.let_go.cast()
 
-    def _follow(self, payload: bytes) -> bool:
-        """Take note of a message from the pool, and return whether it is for the worker."""
-        shared = self._setup.shared_tasks
+    def _pass_on(self, payload: bytes) -> None:
+        """Take note of a message from the pool, and pass it on if it is for the worker."""
+        shared, variables = self._setup.shared_tasks, b""
         match message := shared.codec.decode(payload):
             case PromptAnswer(number) if number < 0:
                 self._prompter.answer(replace(message, number=-number))
-                return False
-            case Define():
+                return
+            case Define(tasks, roles):
+                self._feed.withhold([*(task.role for task in tasks), *chain(*roles.values())])
+                payload = shared.codec.encode(message)
                 shared.learn(message)
             case RunRound(work):
-                self._position = max(self._position, work.position)
                 self._basedir = shared.plays[shared.tasks[work.task_id].play_id].basedir
+                variables, self._rounds = frame(shared.codec.encode(self._feed.before(work))), self._rounds + 1
+                payload = shared.codec.encode(message) if HOLDS_VAULT in payload else payload
+                self.requests.begin_round(f"round={self._rounds}, hosts={len(work.hosts)}")
             case _:
                 pass
-        return True
+        self._worker.deliver.cast(variables + frame(payload))
 
-    def _log_increment(self) -> bytes:
-        start, pieces = self._sent_position, list[bytes]()
-        while start < self._position and self._setup.log is not None:
-            pieces.append(os.pread(self._setup.log, self._position - start, start))
-            start += len(pieces[-1])
-        self._sent_position = start
-        return b"".join(pieces)
+    def connect(self, run: WorkerInputs) -> None:
+        """Open the session, and send it the run without the variables of hosts, and without passwords."""
+        bare = replace(
+            run,
+            inventory=without_variables(run.inventory),
+            settings=run.settings.changed(ledger_url=None),
+            secrets=(),
+            view=run.view.without_files(),
+            vars_plugins=None,
+        )
+        lookups = Shared(LookupService(self._setup, self._in_thread, self._feed.catch_up))
+        feed = Shared(self._feed, has_cache=self._setup.variables.store.cache is not None)
+        self._worker.begin.cast(dumps(bare), _time_zone(), lookups, feed)
+        self.requests.start(self._peer.take, lambda reason: (self._peer.fail(reason), self._soon(self._end, reason)))
 
-    def connect(self, server: Server, pickled: bytes) -> None:
-        """Start the worker process, and send it its pickled inputs."""
-        session, patience, soon = secrets.token_hex(16), self._setup.settings.executor_timeout, self._soon
-        try:
-            link = Link(server, session, is_worker=False, patience=patience)
-            # The worker gives up first, so that it has let go of its hosts when another worker gets them.
-            start_session(server, self._node, session, patience * 2 / 3)
-        except SERVER_ERRORS as error:
-            self._end(f"cannot reach the cluster's server: {error}")
-            return
-        peer = Peer(link, self, calls=soon, casts=soon)
-        self._worker = peer.root
-        self._worker.begin.cast(pickled, Shared(LookupService(self._setup, self._in_thread, self._catch_up)))
-        link.start(peer.take, lambda reason: (peer.fail(reason), soon(self._end, reason)))
+    def _send(self, message: bytes) -> None:
+        if texts := [self._secrets.pop(text, "") for text in list(self._secrets) if text in message]:
+            self._worker.mask.cast(texts)
+        self.requests.send(message)
 
     def _soon(self, function: Callable[..., object], *args: Any) -> None:
         with suppress(RuntimeError):  # the loop has closed
@@ -202,12 +220,8 @@ class Relay:
 
         return self._loop.run_in_executor(self._threads, work)
 
-    def _catch_up(self) -> None:
-        """Read the variable log. Only lookups and logins need variables here, so most rounds go without."""
-        self._setup.follow(self._position)
-
     def _zone_of(self, host: str) -> str | None:
-        self._catch_up()
+        self._feed.catch_up()
         return _zone_in(self._setup, self._basedir, host)
 
     def forward(self, frames: bytes) -> None:
@@ -224,11 +238,6 @@ class Relay:
         """See `InputView.create_on_controller`."""
         with circumstances():
             return Shared(factory(*args))
-
-    def load(self, host: str) -> Awaitable[Any]:
-        """Return the cached facts of `host`. The worker uses the relay as its fact cache."""
-        cache = self._setup.variables.store.cache
-        return self._in_thread(None, lambda: cache and cache.load(host))
 
     def logins(self) -> Shared:
         """Return the `LoginService`."""

@@ -1,100 +1,136 @@
-"""The cluster's Redis server: its URL, and connections to it over mutual TLS."""
+"""The cluster's server, which is Celery's broker: its URL, and connections to it over mutual TLS."""
 
 # pyright: reportUnknownMemberType=false, reportMissingTypeStubs=false
 
 from __future__ import annotations
 
 import ssl
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qsl, urlsplit
 
+import amqp
 import redis
+from amqp import sasl
 from celery import Celery
-from redis.backoff import NoBackoff
-from redis.retry import Retry
+from kombu.entity import Queue
+from kombu.exceptions import KombuError
+from kombu.transport import TRANSPORT_ALIASES
+from kombu.transport import redis as kombu_redis
 
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     import socket
+    from collections.abc import Generator
 
+SERVER_ERRORS = (redis.RedisError, amqp.AMQPError, KombuError, OSError)
+MIN_TIMEOUT = 3
+"""The smallest `executor_timeout`."""
 _FILES = ("ssl_ca_certs", "ssl_certfile", "ssl_keyfile")
-_FORM = "write rediss://HOST:PORT?ssl_ca_certs=CA.pem&ssl_certfile=CERT.pem&ssl_keyfile=KEY.pem, or local"
-_REQUIRE_TLS = "start redis-server with --port 0 --tls-port PORT --tls-auth-clients yes"
-SECONDS = 10.0
-"""How long the server may take to accept a connection, or to answer."""
+_FORM = "write rediss:// or amqps://HOST:PORT?ssl_ca_certs=CA.pem&ssl_certfile=CERT.pem&ssl_keyfile=KEY.pem, or local"
+_REQUIRE_TLS = {
+    "rediss": "start redis-server with --port 0 --tls-port PORT --tls-auth-clients yes",
+    "amqps": "set ssl_options.verify = verify_peer and ssl_options.fail_if_no_peer_cert = true in rabbitmq.conf",
+}
+_AMQP_LOGINS = (sasl.EXTERNAL(), sasl.PLAIN("guest", "guest"))  # the first that the server offers
 
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """The server's address, and the files with which this side authenticates it and itself."""
+    """The server's address, and the files with which this side authenticates it and itself.
 
+    `timeout` is the setting `executor_timeout`: the longest outage that loses nothing. All other times follow from it.
+    """
+
+    scheme: str
     host: str
     port: int
+    path: str  # RabbitMQ's virtual host
     files: tuple[str, ...]  # in the order of `_FILES`
+    timeout: float
 
     @classmethod
-    def of(cls, url: str) -> Server:
+    def of(cls, url: str, timeout: float = 30) -> Server:
         """Read an executor's URL. Raises OptionsError."""
         try:
             parts = urlsplit(url)
-            port, query = parts.port, dict(parse_qsl(parts.query))
+            scheme, port, query = parts.scheme, parts.port, dict(parse_qsl(parts.query))
         except ValueError as error:
             raise _error(f"the executor's URL is invalid: {error}", _FORM) from None
-        if parts.scheme != "rediss":
-            why = "redis:// has no TLS, which a cluster requires" if parts.scheme == "redis" else "unknown executor"
-            raise _error(why, _FORM)
+        if scheme not in _REQUIRE_TLS:
+            is_plain = f"{scheme}s" in _REQUIRE_TLS
+            raise _error(f"{scheme}:// has no TLS, which a cluster requires" if is_plain else "unknown executor", _FORM)
         if parts.username or parts.password:
             raise _error("the executor's URL has a user or password, but certificates are the only login", _FORM)
-        if not (parts.hostname and port) or parts.path.strip("/0"):
+        if not (parts.hostname and port) or (scheme == "rediss" and parts.path.strip("/0")):
             raise _error("the executor's URL needs a host and a port, and takes no database", _FORM)
         if names := sorted(query.keys() - set(_FILES)):
             raise _error(f"the executor's URL has the unknown parameter {names[0]}", _FORM)
         if names := [name for name in _FILES if name not in query]:
             raise _error(f"a cluster requires mutual TLS, but the executor's URL lacks {', '.join(names)}", _FORM)
-        return cls(parts.hostname, port, tuple(str(Path(query[name]).expanduser().absolute()) for name in _FILES))
+        if timeout < MIN_TIMEOUT:
+            raise _error(f"executor_timeout must be at least {MIN_TIMEOUT} seconds", "the default is 30")
+        files = tuple(str(Path(query[name]).expanduser().absolute()) for name in _FILES)
+        return cls(scheme, parts.hostname, port, parts.path, files, timeout)
 
     def __str__(self) -> str:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
-    def client(self, seconds: float = SECONDS, *, has_certificate: bool = True) -> redis.Redis:
-        """Return a client that never repeats a command. Raises OSError if a file is invalid."""
-        context = ssl.create_default_context(cafile=self.files[0])
-        if has_certificate:
-            context.load_cert_chain(*self.files[1:], password="")  # OpenSSL would ask at the terminal
-        pool = redis.ConnectionPool(
-            _TlsConnection,
-            context=context,
-            host=self.host,
-            port=self.port,
-            protocol=2,
-            socket_timeout=seconds,
-            socket_connect_timeout=SECONDS,
-            retry=Retry(NoBackoff(), 0),
-        )
-        return redis.Redis.from_pool(pool)
+    @property
+    def interval(self) -> float:
+        """The seconds between health checks, and before an unanswered task is sent again."""
+        return max(1, self.timeout / 10)
 
-    def celery(self) -> Any:
-        """Return a Celery application that uses this server. It has no tasks, and neither stores nor reports any."""
-        files = dict(zip(_FILES, self.files, strict=True))
-        app: Any = Celery("pyplay", set_as_current=False)
-        app.conf.update(
-            broker_url=self.broker_url,
-            broker_use_ssl={**files, "ssl_cert_reqs": ssl.CERT_REQUIRED, "ssl_check_hostname": True},
-            broker_transport_options={"socket_timeout": SECONDS, "socket_connect_timeout": SECONDS},
-            broker_connection_max_retries=None,
-            broker_connection_retry_on_startup=True,
-            control_exchange="pyplay",
-        )
-        return app
+    @property
+    def lease(self) -> float:
+        """The seconds for which a session may work unconfirmed: an outage, and the time to reconnect after it."""
+        return self.timeout + 3 * self.interval
 
     @property
     def broker_url(self) -> str:
         """The URL for Celery, which gets the files separately."""
-        return f"rediss://{self}/0"
+        return f"{self.scheme}://{self}{self.path}"
+
+    def celery(self, **options: Any) -> Any:
+        """Return a Celery application that uses this server. `options` are those of `Celery`."""
+        app: Any = Celery("pyplay", set_as_current=False, **options)
+        seconds = max(3, self.interval * 1.5)
+        transport: dict[str, Any]
+        if self.scheme == "rediss":
+            transport = {"socket_timeout": seconds, "socket_connect_timeout": seconds, "priority_steps": [0]}
+            # Acknowledging would cost two round trips, and a lost task is sent again anyway.
+            transport |= {"health_check_interval": self.interval, "ack_emulation": False}
+        else:
+            transport = {"authentication": _AMQP_LOGINS}
+        app.conf.update(
+            broker_url=self.broker_url,
+            broker_read_url=self.broker_url,  # unlike the first, these two do not yield to CELERY_BROKER_URL
+            broker_write_url=self.broker_url,
+            broker_use_ssl=self._tls(*self.files),
+            broker_transport_options=transport,
+            broker_connection_timeout=seconds,
+            broker_heartbeat=round(self.interval),
+            control_exchange="pyplay",
+            task_default_delivery_mode="transient",
+        )
+        return app
+
+    def _tls(self, authority: str, certificate: str | None = None, key: str | None = None) -> dict[str, Any]:
+        if self.scheme == "rediss":
+            return {"files": (authority, certificate, key)}
+        files = {"ca_certs": authority, "certfile": certificate, "keyfile": key}
+        return {**files, "cert_reqs": ssl.CERT_REQUIRED, "server_hostname": self.host}
+
+    def queue(self, name: str, **options: Any) -> Any:
+        """Return a queue that the server removes once nobody uses it."""
+        return _Queue(name, expires=2 * self.lease, **options)
+
+    def to_declare(self, queue: Any) -> list[Any]:
+        """Return what a sender to `queue` must declare. On Redis, it is the sender who makes a queue expire."""
+        return [queue] if self.scheme == "rediss" else []
 
     def check(self) -> None:
         """Raise OptionsError unless the server answers, and admits only clients that have a certificate."""
@@ -104,36 +140,92 @@ class Server:
             except OSError as error:
                 raise _error(f"cannot read {path}: {error.strerror}", f"correct {name} in the URL") from None
         try:
-            client = self.client()
+            _tls_context(*self.files)
         except OSError as error:
             hint = "all three must be in PEM form, and the key must belong to the certificate and have no passphrase"
             raise _error(f"cannot use the files in the executor's URL: {error}", hint) from None
-        with client:
-            try:
-                client.ping()
-            except redis.RedisError as error:
-                hint = "check the address, and that the same authority has signed its certificate and ours"
-                if "mismatch, certificate is not valid for" in str(error):  # redis passes on only the text
-                    hint = f"use a name that the server's certificate has, or add {self.host} to its subjectAltName"
-                raise _error(f"cannot reach the cluster's server at {self}: {error}", hint) from None
-            with suppress(redis.RedisError):  # a server may forbid this command
-                if (port := cast("dict[str, str]", client.config_get("port")).get("port", "0")) != "0":
-                    raise _error(f"the server at {self} also listens without TLS, on port {port}", _REQUIRE_TLS)
-        with self.client(has_certificate=False) as client, suppress(redis.RedisError):
-            client.ping()
-            raise _error(f"the server at {self} admits clients that have no certificate", _REQUIRE_TLS)
+        app, strict = self.celery(), _REQUIRE_TLS[self.scheme]
+        try:
+            with connected(app) as connection:
+                port = _plain_port(connection) if self.scheme == "rediss" else "0"
+        except SERVER_ERRORS as error:
+            raise _error(f"cannot reach the cluster's server at {self}: {error}", self._hint(str(error))) from None
+        if port != "0":
+            raise _error(f"the server at {self} also listens without TLS, on port {port}", strict)
+        with suppress(*SERVER_ERRORS), connected(app, ssl=self._tls(self.files[0])):
+            raise _error(f"the server at {self} admits clients that have no certificate", strict)
+
+    def _hint(self, error: str) -> str:
+        if "mismatch, certificate is not valid for" in error:  # the libraries pass on only the text
+            return f"use a name that the server's certificate has, or add {self.host} to its subjectAltName"
+        if "ACCESS_REFUSED" in error or "NOT_ALLOWED" in error:
+            return "let the certificate's user, or else the user guest, use the virtual host from this machine"
+        return "check the scheme and the address, and that the same authority has signed its certificate and ours"
 
 
-class _TlsConnection(redis.Connection):
-    """A connection that trusts only the authority in `context`. The library's own also trusts all public ones."""
+def connect(app: Any, **options: Any) -> Any:
+    """Return a new connection of the Celery application `app`, after one attempt. Raises one of `SERVER_ERRORS`."""
+    return app.connection_for_write(**options).ensure_connection(max_retries=0)
 
-    def __init__(self, context: ssl.SSLContext, **options: Any) -> None:
-        super().__init__(**options)
-        self._context = context
 
-    def _connect(self) -> socket.socket:
-        return self._context.wrap_socket(super()._connect(), server_hostname=self.host)
+def abandon(connection: Any) -> None:
+    """Close a connection without waiting for the server, which may be gone."""
+    with suppress(*SERVER_ERRORS):
+        connection.collect(socket_timeout=1)
+
+
+@contextmanager
+def connected(app: Any, **options: Any) -> Generator[Any]:
+    """Yield a connection from `connect`. It is closed in good order unless the block fails."""
+    connection = connect(app, **options)
+    try:
+        yield connection
+        connection.close()
+    finally:
+        abandon(connection)
+
+
+def _plain_port(connection: Any) -> str:
+    with suppress(redis.ResponseError):  # a server may forbid this command
+        return connection.default_channel.client.config_get("port").get("port", "0")
+    return "0"
 
 
 def _error(message: str, hint: str) -> OptionsError:
     return OptionsError.of("executor", message, help=hint)
+
+
+def _tls_context(authority: str, certificate: str | None = None, key: str | None = None) -> ssl.SSLContext:
+    context = ssl.create_default_context(cafile=authority)
+    if certificate:
+        context.load_cert_chain(certificate, key, password="")  # OpenSSL would ask at the terminal
+    return context
+
+
+class _Queue(Queue):
+    """A queue that is declared once for each connection, although it expires. Each time takes a round trip."""
+
+    can_cache_declaration = True  # pyright: ignore[reportAssignmentType, reportIncompatibleMethodOverride]
+
+
+class _TlsConnection(redis.Connection):
+    """A connection that trusts only the given authority. The library's own also trusts all public ones."""
+
+    def __init__(self, files: tuple[str, str | None, str | None], **options: Any) -> None:
+        super().__init__(**options)
+        self._files = files
+
+    def _connect(self) -> socket.socket:
+        return _tls_context(*self._files).wrap_socket(super()._connect(), server_hostname=self.host)
+
+
+class RedisTransport(kombu_redis.Transport):
+    """kombu's transport for `rediss://`, with `_TlsConnection`."""
+
+    class Channel(kombu_redis.Channel):
+        """See kombu."""
+
+        connection_class_ssl = _TlsConnection
+
+
+TRANSPORT_ALIASES["rediss"] = f"{__name__}:RedisTransport"

@@ -23,6 +23,7 @@ from pyplay.executor.cluster.zones import (
     only_from_controller,
     zone_of,
 )
+from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.playbook.action_table import traits_of
 from pyplay.run.checks.connections import first_defined, route_key
 from pyplay.run.variables import LazyVariables
@@ -35,6 +36,7 @@ from pyplay.templating.syntax import has_template
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
+    from pyplay.executor.cluster.nodes import Node
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
     from pyplay.templating.templar import Templar
@@ -48,6 +50,7 @@ class ClusterCheck:
     def __init__(self, project: Project, plays: Sequence[Play], hosts_of: Callable[[Play], Iterable[str]]) -> None:
         self._project, self._variables, self._hosts_of = project, LazyVariables(project, plays), hosts_of
         self._configs = SshConfigs()
+        self._nodes: Sequence[Node] = ()
         self._checked: set[tuple[str, str]] = set()
 
     def check(self, play: Play, task: Task) -> Diagnostic | None:
@@ -95,10 +98,20 @@ class ClusterCheck:
         hint = "use the built-in SSH client, with ProxyJump for a jump host; or take the host out of its zone"
         if reason:
             return Diagnostic("not-on-cluster", only_from_controller(host, zone, reason), play.origin, help=hint)
-        if host != owner and zone != zone_of(self._variables.host_templar(owner, play.basedir)):
-            what = f"delegating from {owner} to {host}, which is in another zone,"
+        zones = {zone, zone_of(self._variables.host_templar(owner, play.basedir))}
+        if len(zones) > 1 and not self._has_worker_for({zone} if owner in LOCALHOST_NAMES else zones):
+            what = f"with no worker that serves both zones, delegating from {owner} to {host}"
             return not_on_cluster(what, task.origin, f"run the task in a play for {host}")
         return None
+
+    def _has_worker_for(self, zones: set[str]) -> bool:
+        from pyplay.executor.cluster.nodes import find_nodes  # noqa: PLC0415  # these need the extra `cluster`
+        from pyplay.executor.cluster.server import Server  # noqa: PLC0415
+
+        if not any(zones.issubset(node.zones) for node in self._nodes):
+            server = Server.of(self._project.settings.executor, self._project.settings.executor_timeout)
+            self._nodes = find_nodes(server, lambda _: None, zones, server.interval)
+        return any(zones.issubset(node.zones) for node in self._nodes)
 
     def _plugin(self, kind: str, name: Any, task: Task) -> Diagnostic | None:
         file = None if has_template(str(name)) else self._project.plugins.classes.find(kind, name, task.collections)

@@ -32,6 +32,7 @@ class HostAccess:
     """Connections, Runners and built modules of one worker. `warn` receives diagnostics about connections.
 
     `transport` takes the arguments of `Connector`, and returns what opens connections in its place.
+    `before_call` is called just before anything starts on a host, and may raise HostUnreachable to prevent that.
     """
 
     def __init__(
@@ -48,6 +49,7 @@ class HostAccess:
         self._search, self._settings, self._prompter, self._warn = search, settings, prompter, warn
         self.job_facts: dict[str, FactRule] = {}
         self.calls = OpenCalls()
+        self.before_call: Callable[[], None] = lambda: None
         self._connections: Connections | None = None
 
     @cached_property

@@ -1,0 +1,32 @@
+"""Keep the vault's passwords on the controller. A worker has it decrypt each value or file that a task reads."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.executor.cluster.calls import counterpart, counterparts
+from pyplay.source import inputs
+from pyplay.source.vault import Unlocked, VaultSecret, VaultSecrets
+
+if TYPE_CHECKING:
+    from pyplay.diagnostics.model import Origin
+
+_UNKNOWN = VaultSecret("", b"")
+
+
+class ControllerVault(VaultSecrets):
+    """Stands for the run's vault in a worker."""
+
+    def __init__(self) -> None:
+        super().__init__((_UNKNOWN,))
+
+    def unlock(self, text: str, origin: Origin | None) -> Unlocked:
+        """See `VaultSecrets`."""
+        return Unlocked(inputs.on_controller(_decrypt, text, origin), _UNKNOWN)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return counterpart, ("vault",)
+
+
+def _decrypt(text: str, origin: Origin | None) -> bytes:
+    return counterparts["vault"].unlock(text, origin).plain
