@@ -28,6 +28,7 @@ PACKAGES = {
     "pgbouncer": "PgBouncer",
     "postgresql": "PostgreSQL",
     "procps": "ps|pgrep|sysctl",
+    "rabbitmq-server": "RabbitMQ",
     "redis-server": "Redis",
     "rsync": "rsync",
     "strace": "strace",

@@ -163,7 +163,7 @@ class Settings:
     # how a playbook runs
     forks: int = setting(50, "Maximum number of hosts at a time.", ansible="DEFAULT_*")
     executor: str = own_setting("local", "Where tasks are run: local, or the rediss:// URL of a cluster.")
-    executor_timeout: int = own_setting(30, "Seconds of silence after which a cluster's worker counts as lost.")
+    executor_timeout: int = own_setting(30, "Seconds for which a cluster's broker or worker may be away.")
     send_ahead: bool = own_setting(True, "Send the items of a loop without waiting for the results of earlier items.")
     run_pending_handlers: bool = own_setting(False, "Run the handlers that an earlier run notified but did not run.")
     share_process: bool = own_setting(True, "Run small built-in modules in one shared process on the host.")

@@ -162,6 +162,7 @@ class TaskRemote:
             terminal=destination.start.use_tty and not destination.start.pipelining,
             quota=self._context.quota_of(self._request.owner),
         )
+        self._access.before_call()
         self._request.sent.append(call.status)
         try:
             with (
@@ -348,6 +349,7 @@ class TaskRemote:
         connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
         self._keep_url_passwords(command)
+        self._access.before_call()
         self._request.sent.append(CallStatus(CallState.SENT))
         live, shell = self._live_output(), executable or raw_commands.named_shell(destination)
         if destination.connection.plugin is not None:
