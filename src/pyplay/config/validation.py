@@ -11,7 +11,9 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.config.setting import Setting
 
 OTHER_SECTIONS = re.compile(
     r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
@@ -24,10 +26,10 @@ OTHER_VARIABLES = re.compile(
 """The environment variables that correspond to `OTHER_SECTIONS`, and are not checked either."""
 
 
-def unknown_in_file(path: str) -> list[Diagnostic]:
+def unknown_in_file(path: str, plugin_rows: Sequence[Setting]) -> list[Diagnostic]:
     """Return an error for each unknown section or key in the configuration file at `path`."""
     known_keys: dict[str, set[str]] = {OWN_SECTION: set()}
-    for row in all_rows():
+    for row in (*all_rows(), *plugin_rows):
         if row.own:
             known_keys[OWN_SECTION].add(row.name)
         for section, key in row.ini:
@@ -50,10 +52,10 @@ def _unknown_key(path: str, section: str, key: str, known_keys: set[str]) -> Dia
     return Diagnostic("unknown-setting", message, origin, length=length, help=did_you_mean(key, known_keys))
 
 
-def unknown_variables(environ: Mapping[str, str]) -> list[Diagnostic]:
+def unknown_variables(environ: Mapping[str, str], plugin_rows: Sequence[Setting]) -> list[Diagnostic]:
     """Return an error for each environment variable that looks like a setting but is not one."""
     known_names = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
-    for row in all_rows():
+    for row in (*all_rows(), *plugin_rows):
         known_names |= {*row.env, *([row.own_env] if row.own else [])}
     return [
         Diagnostic("unknown-variable", f"{name} is not a known setting", help=did_you_mean(name, known_names))

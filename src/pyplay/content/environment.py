@@ -291,7 +291,7 @@ class InstallEnvironment:
 
     def _wait(self, seconds: float) -> None:
         if seconds >= _SILENT_SECONDS:
-            self._print_error(f"the server is busy; trying again in {seconds:.0f} seconds")
+            self._print_error(f"the server is busy or the connection broke; trying again in {seconds:.0f} seconds")
         time.sleep(seconds)
 
     def _warn(self, message: str) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS, PluginOption
@@ -14,10 +15,12 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.config.settings import Settings
+    from pyplay.diagnostics.model import Diagnostic
 
+_PLUGIN_TYPES = "action become cache callback cliconf connection httpapi inventory lookup netconf shell vars"
 _KINDS = {
     "bool": SettingKind.BOOL,
     "boolean": SettingKind.BOOL,
@@ -53,6 +56,18 @@ def plugin_options(kind: str, names: Sequence[str], settings: Settings, director
     return options
 
 
+def all_plugin_options(settings: Settings, directory: str) -> list[PluginOption]:
+    """Return the options of the built-in plugins, and of all others that can be found."""
+    return [option for kind in _PLUGIN_TYPES.split() for option in plugin_options(kind, (), settings, directory)]
+
+
+def unknown_settings(check: Callable[[Sequence[Setting]], list[Diagnostic]], settings: Settings) -> list[Diagnostic]:
+    """Return what `check` finds, given the settings of all plugins. These are read only if they can matter."""
+    if not check(()):
+        return []
+    return check([row for option in all_plugin_options(settings, str(Path.cwd())) for row in option.rows])
+
+
 def _setting(name: str, declared: Mapping[str, Any]) -> Setting:
     kind, default = _KINDS.get(str(declared.get("type")), SettingKind.TEXT), declared.get("default")
     if kind in (SettingKind.LIST, SettingKind.PATHS, SettingKind.PATH_LIST) and default is not None:
@@ -67,7 +82,7 @@ def _setting(name: str, declared: Mapping[str, Any]) -> Setting:
         ini=tuple(zip(_fields(declared.get("ini"), "section"), _fields(declared.get("ini"), "key"), strict=True)),
         variables=_fields(declared.get("vars"), "name"),
         own=False,
-        secret=any(word in name for word in _SECRET_WORDS),
+        secret=bool(declared.get("secret")) or any(word in name for word in _SECRET_WORDS),
     )
 
 

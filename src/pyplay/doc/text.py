@@ -204,13 +204,14 @@ def snippet(entry: DocEntry) -> str:
     """Return a starter task or call that lists every option with its description."""
     if "usage" in entry.facts:
         return f"{entry.facts['usage']}\n"
+    names = set(entry.options)
     if entry.kind == "inventory":
-        lines = [f"plugin: {entry.name}"]
-        margin = ""
+        lines, margin = [f"plugin: {entry.name}"], ""
+        names.discard("plugin")
     else:
         lines = [f"- name: {entry.summary}", f"  {entry.name}:"]
         margin = " " * 6
-    for name in sorted(entry.options, key=lambda key: (not entry.options[key].get("required"), key)):
+    for name in sorted(names, key=lambda key: (not entry.options[key].get("required"), key)):
         option = entry.options[name]
         comment = f"{'(required) ' if option.get('required') else ''}{option.get('doc', '')}".strip()
         lines.append(f"{margin}{name + ':':<22} # {shorten(comment, 70)}" if comment else f"{margin}{name}:")

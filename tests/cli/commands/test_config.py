@@ -145,3 +145,20 @@ def test_each_dumped_setting_is_listed(pyplay) -> None:
     }
     assert "CONFIG_FILE" in dumped
     assert dumped <= json.loads(pyplay("config", "list", "--format", "json").out).keys()
+
+
+def test_the_settings_of_a_users_plugin_are_known_and_its_secrets_masked(pyplay: CommandLine) -> None:
+    option = "{description: d, secret: true, ini: [{section: mine, key: word}], env: [name: ANSIBLE_MINE]}"
+    pyplay.write(
+        {
+            "plugins/mine.py": f"DOCUMENTATION = '''\nname: mine\noptions:\n  word: {option}\n'''\n",
+            "ansible.cfg": "[defaults]\nlookup_plugins = plugins\n[mine]\nword = planted\n",
+            "site.yml": "- hosts: localhost",
+        }
+    )
+    for kind in ("lookup", "all"):
+        shown = pyplay("config", "dump", "-t", kind, "--only-changed").out
+        assert "word" in shown
+        assert "planted" not in shown
+    assert pyplay("config", "validate").code == pyplay("config", "validate", "-f", "env", ANSIBLE_MINE="x").code == 0
+    assert "[mine]" not in pyplay("doctor", "site.yml").out

@@ -60,6 +60,13 @@ def test_https_goes_through_a_tunnel(server, monkeypatch, proxy, login):
     assert server.asked == [(server.address, login and f"Basic {base64.b64encode(login.encode()).decode()}")]
 
 
+def test_a_proxy_of_another_protocol_gets_no_password(server, monkeypatch):
+    monkeypatch.setenv("https_proxy", f"socks5://me:secret@{server.address}")
+    with pytest.raises(ContentError, match="of its proxy is not valid"):
+        HttpWeb().json(f"https://{server.address}/")
+    assert server.asked == []
+
+
 def test_each_url_of_a_redirect_has_its_own_proxy(server, monkeypatch):
     monkeypatch.setenv("http_proxy", f"http://me:pass@{server.address}")
     monkeypatch.setenv("no_proxy", "localhost")

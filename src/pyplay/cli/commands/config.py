@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import sys
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -136,13 +137,15 @@ def validate(**params: Any) -> int:
     """
     from pyplay.config.catalogue import Catalogue  # noqa: PLC0415
     from pyplay.config.validation import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.doc.plugin_settings import unknown_settings  # noqa: PLC0415
 
     settings = _settings(params)
     Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for invalid values
     if params["form"] == "env":
-        errors = unknown_variables(os.environ)
+        errors = unknown_settings(partial(unknown_variables, os.environ), settings)
     else:
-        errors = unknown_in_file(settings.config_file) if settings.config_file else []
+        path = settings.config_file
+        errors = unknown_settings(partial(unknown_in_file, path), settings) if path else []
     for error in errors:
         click.echo(render_text(error), err=True)
     if not errors:
@@ -157,12 +160,15 @@ def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
     """
     from pyplay.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415
     from pyplay.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.doc.plugin_settings import plugin_options  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.doc.plugin_settings import all_plugin_options, plugin_options  # noqa: PLC0415  # long tables
 
-    if params["kind"] in ("base", "all"):
+    if params["kind"] == "base":
         return PLUGIN_OPTIONS
     cwd = str(Path.cwd())
-    return plugin_options(params["kind"], params["plugins"], load_settings(_environ(params), cwd), cwd)
+    settings = load_settings(_environ(params), cwd)
+    if params["kind"] == "all":
+        return all_plugin_options(settings, cwd)
+    return plugin_options(params["kind"], params["plugins"], settings, cwd)
 
 
 def _environ(params: Mapping[str, Any]) -> dict[str, str]:

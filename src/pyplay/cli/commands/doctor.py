@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 from typing import Any
 
 import click
@@ -15,13 +16,15 @@ from pyplay.cli import options as o
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
-    from pyplay.config.settings_load import find_config  # noqa: PLC0415
+    from pyplay.config.settings import load_settings  # noqa: PLC0415
     from pyplay.config.validation import unknown_in_file  # noqa: PLC0415  # --help needs none of it
+    from pyplay.doc.plugin_settings import unknown_settings  # noqa: PLC0415
     from pyplay.doctor.examine import examine  # noqa: PLC0415
 
     findings = examine(o.request({**params, "verbose": 0}), o.caller(params))
-    config, _ = find_config(os.environ, os.getcwd())  # noqa: PTH109  # str paths
-    for unknown in unknown_in_file(config) if config else ():
+    settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
+    config = settings.config_file
+    for unknown in unknown_settings(partial(unknown_in_file, config), settings) if config else ():
         findings.add("setting", unknown.message, unknown.origin, unknown.help)
     click.echo(findings.as_text(verbose=bool(params["verbose"])), nl=False)
     return 1 if findings.blockers else 0

@@ -141,7 +141,7 @@ class Transport:
         user, _, password = map(unquote, login.partition(":"))
         basic = b64encode(f"{user}:{password}".encode()).decode()
         headers = {"Proxy-Authorization": f"Basic {basic}"} if user and password else {}
-        if url.startswith("https:"):
+        if url.startswith("https:") and scheme in ("http", "https"):
             # Many write https_proxy=https://HOST for a proxy without TLS, and the standard library accepts that.
             address = address.partition("/")[0]
             scheme, address = "http", address if address.rpartition(":")[2].isdecimal() else f"{address}:443"

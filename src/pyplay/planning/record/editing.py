@@ -90,8 +90,9 @@ def own(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[Ledge
 
 
 def untaint(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[LedgerEntry]:
-    """Clear the taint of the entries that `patterns` select, and return them."""
-    return _edit(project, ledger, patterns, "untaint", lambda entry: replace(entry, tainted=False))
+    """Clear the taint of the entries that `patterns` select, and return those that had one."""
+    entries = _edit(project, ledger, patterns, "untaint", lambda entry: replace(entry, tainted=False))
+    return [entry for entry in entries if entry.tainted]
 
 
 def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
