@@ -136,9 +136,9 @@ def test_doc_and_config_know_installed_plugins(pyplay) -> None:
         "callback_plugins/mine.py": "DOCUMENTATION = 'extends_documentation_fragment: default_callback'",
         "action_plugins/motd.py": "",
         "library/motd.py": "DOCUMENTATION = 'short_description: Greets'",
-        "collections/ansible_collections/cisco/ios/plugins/action/ios.py": "",
+        "collections/ansible_collections/ansible/windows/plugins/action/win_copy.py": "",
     })  # fmt: skip
     actions = json.loads(pyplay("doc", "-t", "action", "-l", "-j").out)
-    assert (actions["motd"], "copy" in actions, "cisco.ios.ios" in actions) == ("Greets", True, False)
+    assert (actions["motd"], "copy" in actions, "ansible.windows.win_copy" in actions) == ("Greets", True, False)
     dump = pyplay("config", "dump", "-t", "callback", "--only-changed", ANSIBLE_DISPLAY_OK_HOSTS="no").out
     assert "display_ok_hosts" in dump.partition("mine")[2]

@@ -16,7 +16,7 @@ HOSTS = """
     left_out ansible_connection=psrp
     [foreign]
     w ansible_connection=winrm ansible_become_method=runas
-    n ansible_connection=ansible.netcommon.network_cli
+    n ansible_connection=ansible.netcommon.grpc
 """
 
 
@@ -54,7 +54,7 @@ def test_runs_that_do_not_need_them_continue(pyplay: CommandLine) -> None:
 
 @pytest.mark.parametrize(("files", "task", "message"), [
     ({}, "{ping: , become: true, become_method: runas}", "'runas' is not supported: it is for Windows"),
-    ({"host_vars/a.json": '{"ansible_become_method": "ansible.netcommon.enable"}'}, "{ping: , become: true}", "a.json"),
+    ({"host_vars/a.json": '{"ansible_become_method": "ansible.builtin.runas"}'}, "{ping: , become: true}", "a.json"),
     ({}, "{block: [ping: ], vars: {ansible_connection: winrm}}", "a: connection 'winrm' is not supported"),
 ])  # fmt: skip
 def test_runs_that_need_them_stop_before_any_task(

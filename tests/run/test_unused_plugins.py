@@ -50,6 +50,6 @@ def test_plugins_that_a_run_would_use_are_reported(pyplay: CommandLine, path: st
     assert (path in done.err) == told
 
 
-def test_network_devices_are_not_managed() -> None:
-    assert "not support network devices" in install_hint("cisco.ios.ios_config")
+def test_collections_of_network_devices_are_installed_like_others() -> None:
+    assert "pyplay install cisco.ios" in install_hint("cisco.ios.ios_config")
     assert "pyplay install" in install_hint("community.docker.docker_container")

@@ -32,11 +32,12 @@ _GATHERED_FACT = "_ansible_facts_gathered"
 async def run(call: ActionCall) -> Result:
     """Run the modules listed in `ansible_facts_modules`, or else in the `facts_modules` setting.
 
-    The name `smart` stands for the setup module.
+    The name `smart` stands for the facts module of a network device's platform, or else for the setup module.
     """
     args = {name: value for name, value in call.args.items() if value is not None and name != "parallel"}
     names = await call.render(_module_names, call)
-    modules = list(dict.fromkeys("setup" if name == "smart" else name for name in names)) or ["setup"]
+    smart = await call.render(_smart_module, call)
+    modules = list(dict.fromkeys(smart if name == "smart" else name for name in names)) or ["setup"]
     calls = [_gather(call, name, args) for name in modules]
     if boolean(call.args, "parallel", default=len(calls) > 1):
         results = await asyncio.gather(*calls)
@@ -50,6 +51,14 @@ def _module_names(call: ActionCall) -> list[str]:
     if names is None:
         return list(call.settings.facts_modules)
     return strings({"ansible_facts_modules": names}, "ansible_facts_modules")
+
+
+def _smart_module(call: ActionCall) -> str:
+    if (platform := read_option(call.templar, "ansible_network_os")) is None:
+        return "setup"
+    from pyplay.config.third_party_settings import FACTS_MODULES  # noqa: PLC0415  # large, and only for devices
+
+    return FACTS_MODULES.get(str(platform), "setup")
 
 
 async def _gather(call: ActionCall, name: str, args: dict[str, Any]) -> dict[str, Any]:

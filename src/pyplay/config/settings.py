@@ -94,6 +94,10 @@ class Settings:
     become_plugins: tuple[str, ...] = plugin_path(
         "become", "Search path for become methods.", ansible="BECOME_PLUGIN_PATH"
     )
+    cliconf_plugins: tuple[str, ...] = plugin_path("cliconf", "Search path for cliconf plugins.")
+    httpapi_plugins: tuple[str, ...] = plugin_path("httpapi", "Search path for httpapi plugins.")
+    netconf_plugins: tuple[str, ...] = plugin_path("netconf", "Search path for netconf plugins.")
+    terminal_plugins: tuple[str, ...] = plugin_path("terminal", "Search path for terminal plugins.")
     strategy_plugins: tuple[str, ...] = plugin_path(
         "strategy", "Search path for strategies.", no_effect=_OWN_STRATEGIES
     )

@@ -20,7 +20,8 @@ if TYPE_CHECKING:
 
 _GALAXY = "only ansible-core's ansible-galaxy uses it"
 _INSTALL = "it affects only `pyplay install`"
-_NETWORK = "network devices are not supported"
+_NETWORK = "only the plugins of network devices use it"
+_NO_DAEMON = "the sessions of network devices need no helper process"
 _WINDOWS = "Windows hosts are not supported"
 _WORKERS = "workers are forked once and live as long as the run"
 _INTERNAL = "it controls ansible-core's internals"
@@ -32,7 +33,7 @@ _NETWORK_MODULES = (
     *("eos", "nxos", "ios", "iosxr", "junos", "enos", "ce", "vyos", "sros", "dellos9", "dellos10", "dellos6", "asa"),
     *("aruba", "aireos", "bigip", "ironware", "onyx", "netconf", "exos", "voss", "slxos"),
 )
-_FACTS_MODULES = {
+FACTS_MODULES = {
     **{
         short: f"ansible.legacy.{short}_facts"
         for short in ("asa", "eos", "exos", "frr", "ios", "iosxr", "ironware", "junos", "nxos", "slxos", "voss", "vyos")
@@ -94,20 +95,21 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
     ),
     _row(
         "CONNECTION_FACTS_MODULES",
-        _FACTS_MODULES,
+        FACTS_MODULES,
         "Modules that gather facts of network devices.",
-        _NETWORK,
+        "it can be read, but not set",
         ini="",
         env="",
     ),
-    _plugins("cliconf", "Search path for cliconf plugins.", _NETWORK),
-    _plugins("httpapi", "Search path for httpapi plugins.", _NETWORK),
-    _plugins("netconf", "Search path for NETCONF plugins.", _NETWORK),
-    _plugins("terminal", "Search path for terminal plugins.", _NETWORK),
     _row(
         "NETCONF_SSH_CONFIG", None, "ssh config of NETCONF connections.", _NETWORK, ini="netconf_connection.ssh_config"
     ),
-    _row("NETWORK_GROUP_MODULES", _NETWORK_MODULES, "Name prefixes of network device modules.", _NETWORK),
+    _row(
+        "NETWORK_GROUP_MODULES",
+        _NETWORK_MODULES,
+        "Name prefixes of network device modules.",
+        "collections name their action plugins themselves",
+    ),
     _row(
         "PERSISTENT_COMMAND_TIMEOUT",
         30,
@@ -119,13 +121,13 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
         "PERSISTENT_CONNECT_RETRY_TIMEOUT",
         15,
         "Seconds to keep retrying a network connection's local socket.",
-        _NETWORK,
+        _NO_DAEMON,
         ini="persistent_connection.connect_retry_timeout",
     ),
     _row(
         "PERSISTENT_CONNECT_TIMEOUT",
         30,
-        "Seconds after which an idle network connection ends.",
+        "Login timeout for network devices, in seconds.",
         _NETWORK,
         ini="persistent_connection.connect_timeout",
     ),
@@ -133,7 +135,7 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
         "PERSISTENT_CONTROL_PATH_DIR",
         "{{ANSIBLE_HOME}}/pc",
         "Directory of the sockets of network connections.",
-        _NETWORK,
+        _NO_DAEMON,
         ini="persistent_connection.control_path_dir",
         kind=SettingKind.PATH,
     ),
@@ -342,7 +344,7 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
         "_ANSIBLE_CONNECTION_PATH",
         None,
         "Helper program for persistent connections.",
-        _NETWORK,
+        _NO_DAEMON,
         ini="",
         env="*",
         kind=SettingKind.PATH,

@@ -63,6 +63,8 @@ class Connection(Protocol):
         `argv` is a list of arguments, not a shell line; the implementation quotes it for the remote shell. A program
         that fails is not an error here: see `Process.wait`. Raises HostUnreachable if the connection cannot be made or
         is lost.
+
+        Over SSH, an empty `argv` starts the user's interactive shell, and `(SUBSYSTEM, name)` a subsystem.
         """
         ...
 
@@ -129,6 +131,9 @@ class BecomePlugin(Protocol):
         """Return the `BecomeMethod` that starts `argv`. Raises BecomeError."""
         ...
 
+
+SUBSYSTEM = "\0subsystem"
+"""No program can have this name. See `Connection.start`."""
 
 DEFAULT_SHELL = "/bin/sh"
 """The shell that runs commands on a host, unless `ansible_shell_executable` names another."""

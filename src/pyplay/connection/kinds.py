@@ -28,11 +28,18 @@ SSH_KINDS, OPENSSH_KINDS, LOCAL_KINDS = (
 LOGIN_KINDS = SSH_KINDS | OPENSSH_KINDS
 """The connections over SSH. With these, the user's login shell starts each program on the host."""
 
+DEVICE_KINDS = {
+    spelling: name
+    for name in ("network_cli", "netconf", "httpapi")
+    for spelling in (*_spellings(name), f"ansible.netcommon.{name}")
+}
+"""The connections to network devices, each with its short name."""
+
 WINDOWS_KINDS = ("winrm", "psrp")
-NETWORK_KINDS = ("network_cli", "netconf", "httpapi", "grpc", "persistent")
+NETWORK_KINDS = ("grpc", "persistent")
 REFUSED_KINDS = WINDOWS_KINDS + NETWORK_KINDS
 """Ansible's connections that pyplay does not support."""
 
 BECOME_METHODS = ("sudo", "su", "doas")
-REFUSED_METHODS = ("runas", "enable")
-"""Ansible's become methods that pyplay does not support. They are for Windows and for network devices."""
+REFUSED_METHODS = ("runas",)
+"""Ansible's become methods that pyplay does not support. They are for Windows."""

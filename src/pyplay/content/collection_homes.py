@@ -54,21 +54,7 @@ def full_name(kind: str, name: str) -> str | None:
 def install_hint(name: str) -> str:
     """Return a hint on how to install the collection of the plugin or module with the full name `name`."""
     collection = ".".join(name.split(".")[:2])
-    return network_hint(name) or f"install the collection {collection}: pyplay install {shell_word(collection)}"
-
-
-_NETWORK = frozenset({
-    "ansible.netcommon", "ansible.network", "arista.eos", "cisco.aci", "cisco.asa", "cisco.ios", "cisco.iosxr",
-    "cisco.nxos", "community.network", "f5networks.f5_modules", "junipernetworks.junos", "vyos.vyos",
-})  # fmt: skip
-"""Collections for network devices. Their modules talk to a device's command line, since the device has no Python."""
-
-
-def network_hint(name: str) -> str:
-    """Return a hint if the full plugin name `name` belongs to a collection for network devices, else ""."""
-    if ".".join(name.split(".")[:2]) not in _NETWORK:
-        return ""
-    return "pyplay does not support network devices: run this play with ansible-core"
+    return f"install the collection {collection}: pyplay install {shell_word(collection)}"
 
 
 def home_hint(kind: str, name: str) -> str:

@@ -155,9 +155,17 @@ _BECOME = {
 }
 _CONNECTIONS = {
     "amazon.aws": "aws_ssm",
+    "ansible.netcommon": "httpapi netconf network_cli",
     "community.general": "funcd qubes saltstack zone",
     "community.vmware": "vmware_tools",
 }
+
+_PLATFORMS = {
+    "ansible.netcommon": "default restconf", "arista.eos": "eos", "cisco.asa": "asa", "cisco.ios": "ios",
+    "cisco.iosxr": "iosxr", "cisco.nxos": "nxos", "community.routeros": "routeros", "frr.frr": "frr",
+    "junipernetworks.junos": "junos", "vyos.vyos": "vyos",
+}  # fmt: skip
+"""The short values of `ansible_network_os`."""
 
 _CALLBACKS = {
     "amazon.aws": "aws_resource_actions",
@@ -210,6 +218,7 @@ RENAMED_OTHERS = {
 KINDS = {
     "become": _BECOME,
     "connection": _CONNECTIONS,
+    **dict.fromkeys(("cliconf", "httpapi", "netconf", "terminal"), _PLATFORMS),
     "callback": _CALLBACKS,
     "cache": _CACHES,
     "modules": _MODULES,

@@ -2,23 +2,24 @@
 
 from __future__ import annotations
 
-from pyplay.content.collection_homes import network_hint
+from typing import TYPE_CHECKING
+
 from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
 
-_NETWORK = "it needs a persistent connection to a network device or an API (network_cli, netconf, httpapi)"
+if TYPE_CHECKING:
+    from pyplay.content.collection_finder import ResolvedPlugin
+    from pyplay.source.shapes import ModuleOptions
+
+_NETWORK = "network devices are reached through network_cli, netconf or httpapi"
 _WINDOWS = "it is for Windows hosts"
-_COLLECTIONS = {
-    **dict.fromkeys(("check_point.mgmt", "dellemc.enterprise_sonic", "splunk.es"), _NETWORK),
-    **dict.fromkeys(("ansible.windows", "community.windows", "microsoft.ad"), _WINDOWS),
-}
+_WINDOWS_COLLECTIONS = ("ansible.windows.", "community.windows.", "microsoft.ad.")
 _SHORT_NAMES = {
-    "become": {"runas": _WINDOWS, "enable": _NETWORK},
-    "connection": {
-        **dict.fromkeys(("winrm", "psrp"), _WINDOWS),
-        **dict.fromkeys(("network_cli", "netconf", "httpapi", "grpc", "persistent"), _NETWORK),
-    },
+    "become": {"runas": _WINDOWS},
+    "connection": {**dict.fromkeys(("winrm", "psrp"), _WINDOWS), **dict.fromkeys(("grpc", "persistent"), _NETWORK)},
 }
+_OTHER_TRANSPORTS = frozenset({"ansible.netcommon.grpc", "ansible.netcommon.persistent"})
 _ON_THE_CONTROLLER = frozenset({"microsoft.ad.debug_ldap_client"})
 
 
@@ -30,11 +31,9 @@ def unsupported_reason(kind: str, name: str, *, installed: bool = True) -> str:
     """
     if not installed and (reason := _SHORT_NAMES.get(kind, {}).get(short_name(name))):
         return reason
-    if kind in ("cliconf", "httpapi", "netconf", "terminal"):
-        return _NETWORK
     if kind not in ("action", "become", "connection") or name in _ON_THE_CONTROLLER:
         return ""
-    return _NETWORK if network_hint(name) else _COLLECTIONS.get(".".join(name.split(".")[:2]), "")
+    return _NETWORK if name in _OTHER_TRANSPORTS else _WINDOWS if name.startswith(_WINDOWS_COLLECTIONS) else ""
 
 
 def diagnose_unsupported(
@@ -46,3 +45,10 @@ def diagnose_unsupported(
         return None
     message = f"the {kind} plugin '{name}' is not supported: {reason}"
     return Diagnostic("unsupported-plugin", message, origin, help="run this play with ansible-core")
+
+
+def is_portable_device_action(plugin: ResolvedPlugin, args: ModuleOptions) -> bool:
+    """Whether an action plugin only runs a module on a network device, and so needs no files of the controller."""
+    if not plugin.path or args.get("src") or args.get("backup") or plugin.name.endswith("cli_backup"):
+        return False
+    return b"ansible.netcommon.plugins.action.network" in inputs.read_bytes(plugin.path)

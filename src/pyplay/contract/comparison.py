@@ -12,6 +12,8 @@ if TYPE_CHECKING:
 
 COMPARISON = "comparison"
 """The key of the result that holds the `Comparison`."""
+COMMANDS = "device_commands"
+"""The key under which the last part of a probe's `diff` lists the commands predicted for a network device."""
 
 
 class Mismatch(NamedTuple):

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.config.settings import SETTINGS
+from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.plugin_refusals import diagnose_unsupported
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import AD_HOC, Origin
@@ -21,6 +22,7 @@ from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.playbook.unused_plugins import unused_plugins
+from pyplay.run.checks.connections import first_defined
 from pyplay.run.checks.static import check_plays, check_syntax
 from pyplay.run.opening import open_quietly
 from pyplay.run.reachable import Reachable, files_like
@@ -60,6 +62,7 @@ class _Examination(Reachable):
         self._plugins = PluginCheck(project, self._findings)
         self._checked: set[object] = set()  # template files and mappings of variables
         self._folders: dict[str, None] = {}  # where tasks look for templates
+        self._devices: set[str] = set()
         project.send_warnings_to(self._findings.add_diagnostic)
 
     @contextmanager
@@ -123,6 +126,7 @@ class _Examination(Reachable):
             for task, position in self.walk_play(play):
                 project.services.add_role_plugins()
                 self._task(play, task, certain=position.certain)
+                self._find_devices(play, task, hosts, variables)
                 if self._runs_with_our_python(task, hosts, variables.templar(None, play, task).scope):
                     self._module_libraries(task, certain=position.certain)
                 for name in differences.of_task(play, task, rescued=position.rescued):
@@ -156,6 +160,17 @@ class _Examination(Reachable):
                 self._plugins.named(kind, defaults[kind] if name is MISSING else name, f"host {host}")
             for values in scope.inventory_vars:
                 self._variables(values)
+
+    def _find_devices(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> None:
+        if (route := (id(play), str(task.connection))) in self._checked:
+            return
+        self._checked.add(route)
+        default = task.connection or self._project.options.connection or self._project.settings.transport
+        for host in hosts:
+            scope: Any = variables.templar(host, play, connected=False).scope
+            if kind := DEVICE_KINDS.get(str(first_defined(scope.get("ansible_connection"), default))):
+                self._plugins.platform(kind, scope.get("ansible_network_os"), f"host {host}")
+                self._devices.add(host)
 
     def _variables(self, values: Any) -> None:
         """Check the templates in a mapping of variables. A run renders only those that it reads."""
@@ -210,10 +225,11 @@ class _Examination(Reachable):
                 self._template_file(str(path), certain=False)
 
     def _runs_with_our_python(self, task: Task, hosts: Sequence[str], scope: Any) -> bool:
-        """Whether the module of `task` runs on the implicit localhost, which uses the controller's Python."""
+        """Whether the module of `task` runs for a device or on the implicit localhost, with pyplay's Python."""
         targets = [str(task.delegate_to)] if task.delegate_to else hosts
         is_implicit = any(name in LOCALHOST_NAMES and name not in self._project.inventory.hosts for name in targets[:3])
-        return is_implicit and scope.get("ansible_python_interpreter") is MISSING
+        has_no_other = scope.get("ansible_python_interpreter") is MISSING
+        return (is_implicit and has_no_other) or not self._devices.isdisjoint(targets)
 
     def _module_libraries(self, task: Task, *, certain: bool) -> None:
         roles = task.role_paths

@@ -59,6 +59,14 @@ class PluginCheck:
         else:
             self.libraries(f"the {kind} plugin {name}", file.path, place, certain=certain)
 
+    def platform(self, kind: str, name: object, place: str) -> None:
+        """Check `name`, the value of `ansible_network_os`, for a device with the connection `kind`."""
+        if kind == "network_cli" and not isinstance(name, str):
+            hint = "set it to a name such as cisco.ios.ios"
+            self._findings.add("blocker", "the connection network_cli needs ansible_network_os", place, hint)
+        elif kind in ("network_cli", "httpapi"):  # netconf has a default for unknown names
+            self.named("terminal" if kind == "network_cli" else kind, name, place)
+
     def libraries(self, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> None:
         """Check the libraries of the file `path`, which runs with pyplay's own Python."""
         if path not in self._missing:

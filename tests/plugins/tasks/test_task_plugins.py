@@ -122,10 +122,10 @@ def test_a_decrypted_copy_ends_with_its_task(project: CommandLine) -> None:
     assert "hunter2" not in done.out + done.err
 
 
-def test_network_plugins_are_refused_before_any_task(project: CommandLine) -> None:
-    project.write({"collections/ansible_collections/cisco/ios/plugins/action/ios_config.py": ""})
-    done = project.play("- ping:\n- cisco.ios.ios_config:")
-    assert "error[unsupported-plugin]: the action plugin 'cisco.ios.ios_config' is not supported" in done.err
+def test_windows_plugins_are_refused_before_any_task(project: CommandLine) -> None:
+    project.write({"collections/ansible_collections/ansible/windows/plugins/action/win_copy.py": ""})
+    done = project.play("- ping:\n- ansible.windows.win_copy:")
+    assert "error[unsupported-plugin]: the action plugin 'ansible.windows.win_copy' is not supported" in done.err
     assert "TASK" not in done.out
 
 

@@ -352,9 +352,8 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
     [
         ("winrm", "Windows hosts are not supported"),
         ("ansible.builtin.psrp", "Windows hosts are not supported"),
-        ("ansible.netcommon.network_cli", "network devices are not supported"),
-        ("netconf", "network devices are not supported"),
-        ("httpapi", "network devices are not supported"),
+        ("ansible.netcommon.grpc", "reached through network_cli, netconf or httpapi"),
+        ("persistent", "reached through network_cli, netconf or httpapi"),
         ("amazon.aws.aws_ssm", "pyplay install amazon.aws"),
         ("community.general.qubes", "pyplay install community.general"),
         ("dokcer", "did you mean 'docker'?"),

@@ -24,7 +24,7 @@ ALL_ENGINES: tuple[Engine, ...] = (
 ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL_ENGINES for name in engine.names}
 
 _WINDOWS_MESSAGE = "Windows hosts are not supported"
-_NETWORK_MESSAGE = "network devices are not supported, because they cannot run modules"
+_NETWORK_MESSAGE = "network devices are reached through network_cli, netconf or httpapi"
 _HINTS: Mapping[str, str] = {
     **dict.fromkeys(WINDOWS_KINDS, f"{_WINDOWS_MESSAGE}; exclude them with --limit, or run their plays with Ansible"),
     **dict.fromkeys(

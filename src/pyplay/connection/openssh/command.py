@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.connection.base import SUBSYSTEM
 from pyplay.connection.login.table import SSH_KEYWORDS
 from pyplay.connection.login.texts import PASSPHRASE_ATTEMPTS
 
@@ -71,7 +72,8 @@ def ssh_command(
     ):
         if keyword.lower() not in user_keywords:
             argv += ["-o", f"{keyword}={value:.0f}"]
-    return [*argv, "--", options.address or options.host, command]
+    argv += ["-s"] if command.startswith(SUBSYSTEM) else []
+    return [*argv, "--", options.address or options.host, command.removeprefix(SUBSYSTEM)]
 
 
 def _prompt_options(options: ConnectionOptions, *, can_prompt: bool) -> tuple[str, ...]:

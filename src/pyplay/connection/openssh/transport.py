@@ -17,6 +17,7 @@ from itertools import count
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.connection.base import SUBSYSTEM
 from pyplay.connection.login.config import SshConfigError
 from pyplay.connection.login.queues import DroppedBeforeBanner, LoginQueues, server_key
 from pyplay.connection.login.target import plan_login
@@ -144,6 +145,8 @@ class OpensshConnection:
         """Log in and start `argv`, quoted for the login shell. Raises HostUnreachable."""
         if self._closed:
             raise self._unreachable("the connection was closed")
+        if not argv or argv[0] == SUBSYSTEM:
+            return await self._start("".join(argv), pty=pty)
         return await self._start(
             command_line(argv, self._options.shell_type), pty=pty and await self._grants_terminal()
         )

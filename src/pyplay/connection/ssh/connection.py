@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, cast
 import asyncssh
 from asyncssh import constants
 
+from pyplay.connection.base import SUBSYSTEM
 from pyplay.connection.peer import HostKey
 from pyplay.connection.shells import command_line
 from pyplay.connection.ssh.acks import acknowledge_as_usual
@@ -34,6 +35,7 @@ A new TCP connection sends only about 14 KB before it waits for an acknowledgeme
 costs an extra round trip.
 """
 
+_SHELL_SIZE = 511, 1000  # columns and lines, so that a device seldom wraps or pages
 _TCP_INFO_SIZE = 152
 # The offset of `tcpi_min_rtt` (microseconds) in linux/tcp.h. The minimum is used because the average would include a
 # busy host's delays.
@@ -68,13 +70,21 @@ class SshConnection:
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> SshProcess:
         """Start `argv` on the host, quoted for its login shell."""
-        command = command_line(argv, self._options.shell_type)
+        request: dict[str, Any]
+        if not argv:
+            request = {"request_pty": "force", "term_type": "vt100", "term_size": _SHELL_SIZE}
+        elif argv[0] == SUBSYSTEM:
+            request = {"subsystem": argv[1]}
+        else:
+            request = {"command": command_line(argv, self._options.shell_type)}
         tried = 0
         while True:
             while tried < len(self._connections):
-                process = await self._session(self._connections[tried], command, pty=pty)
+                process = await self._session(self._connections[tried], request, pty=pty and "command" in request)
                 if process is not None:
                     return process
+                if "command" not in request:  # a device has one session, so another login would not help
+                    raise self._lost(None, f"the server refuses to start {request.get('subsystem', 'a shell')}")
                 tried += 1
             await self._add_connection(tried)
 
@@ -94,14 +104,18 @@ class SshConnection:
             if self._failure is not None and self._failure is not earlier_failure:
                 raise self._failure
             try:
-                connection = await self._login()
+                self._connections.append(await self.log_in_again())
             except HostUnreachable as error:
                 self._failure = error
                 raise
-            if _host_key(connection, is_checked=self.host_key.is_checked) != self.host_key:
-                connection.close()
-                raise self._lost(None, "the server showed another host key for a second connection")
-            self._connections.append(connection)
+
+    async def log_in_again(self) -> asyncssh.SSHClientConnection:
+        """Return another connection to the same server, which the caller closes. Raises HostUnreachable."""
+        connection = await self._login()
+        if _host_key(connection, is_checked=self.host_key.is_checked) != self.host_key:
+            connection.close()
+            raise self._lost(None, "the server showed another host key for a second connection")
+        return connection
 
     @property
     def has_high_latency(self) -> bool:
@@ -115,8 +129,10 @@ class SshConnection:
             connection.close()
         await asyncio.gather(*(_wait_closed(connection) for connection in self._connections))
 
-    async def _session(self, connection: asyncssh.SSHClientConnection, command: str, *, pty: bool) -> SshProcess | None:
-        """Run `command` in a new session. Return None if this connection accepts no more sessions."""
+    async def _session(
+        self, connection: asyncssh.SSHClientConnection, request: dict[str, Any], *, pty: bool
+    ) -> SshProcess | None:
+        """Start what `request` names in a new session. Return None if this connection accepts no more sessions."""
         if not self.alive:
             raise self._lost(None)
         if connection.is_closed():
@@ -127,7 +143,7 @@ class SshConnection:
         open_session: Any = getattr(connection, "create_session")  # noqa: B009  # its type is only partly known
         try:
             async with asyncio.timeout(SESSION_TIMEOUT):
-                _, process = await open_session(lambda: SshProcess(self._lost), command, encoding=None, **pty_options)
+                _, process = await open_session(lambda: SshProcess(self._lost), encoding=None, **request, **pty_options)
         except TimeoutError as error:
             connection.abort()
             raise self._lost(None, f"no answer for {SESSION_TIMEOUT:g} s while starting a program") from error
@@ -135,7 +151,7 @@ class SshConnection:
             if connection.is_closed():
                 raise self._lost(error) from error
             if pty and error.code == constants.OPEN_REQUEST_PTY_FAILED:  # PermitTTY no; most commands need none
-                return await self._session(connection, command, pty=False)
+                return await self._session(connection, request, pty=False)
             return None
         except (OSError, asyncssh.Error) as error:
             raise self._lost(error) from error

@@ -52,6 +52,7 @@ LOGIN_EXPIRED_MESSAGE = "Login timeout expired"
 """asyncssh's message when its `login_timeout` expires."""
 NO_COMMON_ALGORITHM = "No matching "
 """The start of asyncssh's message when the two sides have no algorithm in common."""
+_ALGORITHM_KEYWORDS = {"key exchange": "KexAlgorithms", "encryption": "Ciphers", "MAC": "MACs"}
 
 # Prefer the cheapest widely offered algorithms; all others that asyncssh supports follow.
 KEX = "^curve25519-sha256,curve25519-sha256@libssh.org,ecdh-sha2-nistp256"
@@ -430,8 +431,10 @@ def _fall_back_if_ssh_may_work(error: HostUnreachable, target: SshTarget) -> Non
     if isinstance(cause, asyncssh.KeyExchangeFailed) and cause.reason.startswith(NO_COMMON_ALGORITHM):
         kind, _, offer = cause.reason.removeprefix(NO_COMMON_ALGORITHM).partition(" algorithm")
         offer = offer.rpartition("received ")[2]
+        keyword = _ALGORITHM_KEYWORDS.get(kind.strip(), "HostKeyAlgorithms")
         raise NeedsSsh(
-            f"asyncssh supports none of the {kind.strip()} algorithms that the host offers: {offer}"
+            f"asyncssh supports none of the {kind.strip()} algorithms that the host offers: {offer}; if they are old "
+            f"ones, allow one with ansible_ssh_common_args: -o {keyword}=+NAME"
         ) from error
     if not isinstance(cause, asyncssh.PermissionDenied):
         return

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 CLASS_NAMES = MappingProxyType({
     "action": "ActionModule", "become": "BecomeModule", "cache": "CacheModule", "callback": "CallbackModule",
     "connection": "Connection", "shell": "ShellModule", "strategy": "StrategyModule", "vars": "VarsModule",
+    "cliconf": "Cliconf", "httpapi": "HttpApi", "netconf": "Netconf", "terminal": "TerminalModule",
 })  # fmt: skip
 """The class that a plugin file of each kind defines."""
 
@@ -80,6 +81,10 @@ class LoadedPlugin:
 
     def create(self, *args: Any, **kwargs: Any) -> Any:
         """Return a new instance with its own options. Raises whatever its constructor raises."""
+        return self.create_with({"_options": self.plugin_env.config.new_options(self.definitions)}, *args, **kwargs)
+
+    def create_with(self, attributes: Mapping[str, Any], /, *args: Any, **kwargs: Any) -> Any:
+        """Return a new instance that has `attributes`, such as its options."""
         name, plugin = self.file.name, self.cls.__new__(self.cls)
         plugin.__dict__.update(  # set first, because some constructors read them
             _load_name=name,
@@ -89,7 +94,7 @@ class LoadedPlugin:
             ansible_aliases=[name],
             plugin_type=self.file.kind,
             _display=self.plugin_env.display,
-            _options=self.plugin_env.config.new_options(self.definitions),
+            **attributes,
         )
         plugin.__init__(*args, **kwargs)
         return plugin

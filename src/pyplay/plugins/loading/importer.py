@@ -67,11 +67,11 @@ class Importer:
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
-        return self.load_code(_compile(path), name, package)
+        return self.load_code(compile_file(path), name, package)
 
     def compiled(self, path: str, name: str) -> Callable[[], ModuleType]:
         """Compile the plugin file at `path`, and return a function that runs it as a new module called `name`."""
-        return partial(self.load_code, _compile(path), name, name.rpartition(".")[0])
+        return partial(self.load_code, compile_file(path), name, name.rpartition(".")[0])
 
     def load_code(self, code: CodeType, name: str, package: str) -> ModuleType:
         """Like `load`, but for compiled `code`."""
@@ -166,7 +166,7 @@ class Importer:
             if os.path.basename(path) != "__init__.py":
                 module.__package__ = name.rpartition(".")[0]
             module.__file__ = path
-            self._run(module, _compile(path))
+            self._run(module, compile_file(path))
             return
         directory = self._directory(name)
         if directory is not None:
@@ -271,7 +271,8 @@ def _is_exported(name: str, value: object) -> bool:
     return not is_submodule and (name in _EXPORTED_DUNDERS or not name.startswith("_"))
 
 
-def _compile(path: str) -> CodeType:
+def compile_file(path: str) -> CodeType:
+    """Return the code of a Python file. Raises OSError, SyntaxError."""
     with inputs.open_bytes(path) as stream:
         return compile(stream.read(), path, "exec", dont_inherit=True)
 

@@ -37,6 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.plugins.loading.environment import PluginEnvironment
+    from pyplay.plugins.network.devices import Device
     from pyplay.plugins.tasks.host_files import HostFiles
     from pyplay.source.shapes import Variables
     from pyplay.tasks.remote import TaskRemote
@@ -60,8 +61,10 @@ class TaskHost:
     """
 
     def __init__(
-        self, call: ActionCall, remote: TaskRemote, files: HostFiles, plugin_env: PluginEnvironment, *, plans: bool
-    ) -> None:
+        self, call: ActionCall, remote: TaskRemote, files: HostFiles, plugin_env: PluginEnvironment,
+        device: Device | None, *, plans: bool,
+    ) -> None:  # fmt: skip
+        self._device = device
         self._call, self._remote, self._files, self.plugin_env, self._plans = call, remote, files, plugin_env, plans
         self._loop = asyncio.get_running_loop()
         self._copies: dict[str, Any] = {}
@@ -82,6 +85,8 @@ class TaskHost:
         return self._run_step(task, name, lambda: self._module(name, values, background=background, lenient=lenient))
 
     async def _module(self, name: str, args: dict[str, Any], *, background: bool, lenient: bool) -> dict[str, Any]:
+        if self._device is not None and self._device.module_file(name):
+            return await self._call.remote.module(name, args, main=background)
         module = self._remote.build(name)
         if lenient and module.options:
             args = {key: args[key] for key in args.keys() & names_in(options_in(module.options)).keys()}
@@ -143,7 +148,7 @@ class TaskHost:
         # Remove it here, because a plugin may nest this result where it would not be removed later.
         if not self._call.settings.inject_invocation:
             result.pop("invocation", None)
-        if result.get("skipped") and traits_of(name).contacts_host:
+        if result.get("skipped") and traits_of(name).contacts_host and self._device is None:
             self.stop_plan(f"it calls {name}, which does not support check mode")
         if result["failed"] and self._changed:
             self.stop_plan(f"its call to {name} may depend on earlier changes")
@@ -173,9 +178,19 @@ class TaskHost:
 
         return self._wait(run)
 
+    def request(self, method: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
+        """Call a method of a network device's session, and return the JSON-RPC response."""
+        device = self._device
+        assert device is not None  # noqa: S101  # only a device has a `socket_path`
+        if not device.only_reads(method, kwargs):
+            self.stop_plan("it sends the device something that may change it")
+        if method == "copy_file" and self._call.check_mode:  # net_put does not look at check mode
+            return {"result": None}
+        return self._wait(lambda: device.request(method, args, kwargs))
+
     def reset(self) -> None:
         """Close the connection, unless it is the local one that all hosts share."""
-        if not self._wait(self._remote.is_local):
+        if self._device is not None or not self._wait(self._remote.is_local):
             self._wait(self._remote.reset)
 
     def make_directory(self) -> str:

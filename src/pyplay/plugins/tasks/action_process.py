@@ -23,15 +23,18 @@ T = TypeVar("T")
 
 
 class ActionProcess:
-    """The process of one call. `forks` limits the number of such processes. `printed` receives the child's output."""
+    """The process of one call. `printed` receives the child's output."""
 
-    def __init__(self, host: TaskHost, templar: Templar, forks: threading.Semaphore, printed: io.StringIO) -> None:
-        self._host, self._templar, self._forks, self._printed = host, templar, forks, printed
+    def __init__(self, host: TaskHost, templar: Templar, printed: io.StringIO) -> None:
+        self._host, self._templar, self._printed = host, templar, printed
         self._peer: Child | Parent | None = None
 
-    def run(self, function: Callable[[Any], T]) -> T:
-        """Call `function` in a child, with a stand-in for the `TaskHost`. Return its result. Raises ChildEndedError."""
-        while not self._forks.acquire(timeout=1):  # retry, because an interrupted thread may have consumed the wake-up
+    def run(self, function: Callable[[Any], T], forks: threading.Semaphore) -> T:
+        """Call `function` in a child, with a stand-in for the `TaskHost`. Return its result. Raises ChildEndedError.
+
+        `forks` limits the number of such processes.
+        """
+        while not forks.acquire(timeout=1):  # retry, because an interrupted thread may have consumed the wake-up
             pass
         try:
             peer = self._peer = fork(session=True, collect_output=True)
@@ -45,7 +48,7 @@ class ActionProcess:
             finally:
                 os._exit(1)
         finally:
-            self._forks.release()
+            forks.release()
 
     def _serve(self, child: Child) -> Any:
         try:

@@ -41,6 +41,8 @@ from pyplay.templating.values import UnstorableError
 if TYPE_CHECKING:
     import threading
 
+    from pyplay.plugins.loading.importer import Importer
+    from pyplay.plugins.network.devices import Device
     from pyplay.plugins.tasks.plugin_code import PluginCode
     from pyplay.source.shapes import Result
     from pyplay.tasks.context import TaskContext
@@ -57,28 +59,33 @@ _ALLOWED_INTERNAL_KEYS = (
 
 
 class ActionRun:
-    """One call of an action plugin. `code` is the compiled plugin."""
+    """One call of an action plugin. `code` is the compiled plugin, and `device` the task's host if that is one."""
 
-    def __init__(self, code: PluginCode, call: ActionCall, context: TaskContext, remote: TaskRemote) -> None:
+    def __init__(
+        self, code: PluginCode, call: ActionCall, context: TaskContext, remote: TaskRemote, device: Device | None
+    ) -> None:
         self._code, self._call, self._request = code, call, remote.request
-        self._context = context
+        self._context, self._device = context, device
         files = HostFiles(context, remote.request)
-        self._host = TaskHost(call, remote, files, code.plugin_env, plans=bool(context.options.planning))
+        self._host = TaskHost(call, remote, files, code.plugin_env, device, plans=bool(context.options.planning))
 
-    async def result(self, threads: PluginThreads, forks: threading.Semaphore) -> Result:
+    async def result(self, threads: PluginThreads, forks: threading.Semaphore | None) -> Result:
         """Run the plugin and return the task's result. Raises the same exceptions as built-in actions.
 
         A plugin that the setting `unforked_plugins` names runs in a thread of the worker, any other in a process.
+        Without `forks`, it also runs in a thread, with its own copy of the modules that it imports.
         """
         host, printed, background = self._host, io.StringIO(), self._request.background
         route = await self._route()
-        process = ActionProcess(host, self._call.templar, forks, printed)
-        work = partial(self._outcome, process, route)
+        process = ActionProcess(host, self._call.templar, printed)
+        importer = self._device.importer() if self._device and forks is None else None
+        work = partial(self._outcome, process, route, importer)
         is_unforked = not {self._code.file.name, self._call.task.action}.isdisjoint(
             self._call.settings.unforked_plugins
         )
         try:
-            result = await threads.run(partial(work, host) if is_unforked else partial(process.run, work), printed)
+            run = partial(work, host) if forks is None or is_unforked else partial(process.run, work, forks)
+            result = await threads.run(run, printed)
         except ThreadError as error:
             raise host.ending or self._failure(error.raised) from None
         except asyncio.CancelledError:
@@ -108,10 +115,12 @@ class ActionRun:
             return ActionRefused(f"Task failed: the plugin {what} ({self._code.file.path})")
         return error
 
-    def _outcome(self, process: ActionProcess, route: Route, host: TaskHost) -> dict[str, Any]:
+    def _outcome(
+        self, process: ActionProcess, route: Route, importer: Importer | None, host: TaskHost
+    ) -> dict[str, Any]:
         """Run the plugin and return its result. The plugin's exceptions are converted to pyplay's."""
         try:
-            return self._run(host, self._code.fresh(), *route)
+            return self._run(host, self._code.fresh(importer), *route)
         except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
             process.end_if_forked(error)
             try:
@@ -134,9 +143,12 @@ class ActionRun:
         task = TaskView(call, self._request, context, loader, self._manager(host))
         if access := cast("Any", self._context.variables).store.play_value(ara.PLAY_VALUE):
             vars(task.play).update(_uuid=access.play_uuid, _ara_client=ara.connect(access))
+        connection = ConnectionView(host, call, route, context)
+        if self._device is not None:
+            connection.lead_to_device(self._device.values)
         plugin = loaded.create(
             task=task,
-            connection=ConnectionView(host, call, route, context),
+            connection=connection,
             play_context=context,
             loader=loader,
             templar=PluginTemplar(loader, variables),

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.values import variable
 from pyplay.playbook.keywords import TASK_FIELDS, Takes
+from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.api.ansible.playbook.play import Play
 from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.api.ansible.playbook.role import Role
@@ -142,6 +143,13 @@ class ConnectionView(ConnectionBase):
             self.become = BecomeBase()
             self.become.name = context.become_method
             _set_options(self.become, {name: value for name, value in vars(context).items() if "become_" in name})
+
+    def lead_to_device(self, values: Mapping[str, Any]) -> None:
+        """Stand for the session of a network device, whose plugins have the options `values`."""
+        _set_options(self, values)
+        self.cliconf, self._remote_is_local = self, True
+        self._play_context.network_os = self._network_os = values.get("network_os")
+        self.socket_path = self._socket_path = SocketPath(values["host"], self.pyplay_host.request)
 
     def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> tuple[int, bytes, bytes]:
         """Run a command line as the login user."""

@@ -45,9 +45,15 @@ def with_connection_plugin(
     route: ConnectionOptions, plugin: PluginCode, sources: OptionSources, threads: PluginThreads
 ) -> ConnectionOptions:
     """Return `route`, changed to connect through `plugin` with the plugin's options. Raises OptionsError."""
+    configured = _ConfiguredConnection(read_options(plugin, sources, connection_keywords(sources)), plugin, threads)
+    return replace(route, kind=plugin.file.name, plugin=configured)
+
+
+def connection_keywords(sources: OptionSources) -> dict[str, Any]:
+    """Return the options that the task and the command line give to a connection plugin. Raises OptionsError."""
     task, options = sources.task, sources.options
     check_user_and_port(sources)
-    keywords = {
+    return {
         "remote_user": first(sources.keyword(task.remote_user), options.user),
         "port": sources.keyword(task.port),
         "password": options.connection_password,
@@ -56,8 +62,6 @@ def with_connection_plugin(
         "ssh_common_args": options.ssh_common_args or None,
         "ssh_extra_args": options.ssh_extra_args or None,
     }
-    configured = _ConfiguredConnection(read_options(plugin, sources, keywords), plugin, threads)
-    return replace(route, kind=plugin.file.name, plugin=configured)
 
 
 @dataclass(frozen=True, slots=True, repr=False)

@@ -23,6 +23,7 @@ from pyplay.variables.trust import resolve_tracking_data
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.plugins.loading.class_plugins import LoadedPlugin
     from pyplay.plugins.tasks.plugin_code import PluginCode
     from pyplay.tasks.hosts.option_sources import OptionSources
 
@@ -30,7 +31,9 @@ _SHELL_SYNTAX = re.compile(r"""^-|[\s;&|$`<>()'"\\]""")
 _PLAIN_WORD = re.compile(r"[\w:][\w.:@%+-]*")
 
 
-def read_options(plugin: PluginCode, sources: OptionSources, keywords: Mapping[str, Any]) -> dict[str, Any]:
+def read_options(
+    plugin: PluginCode | LoadedPlugin, sources: OptionSources, keywords: Mapping[str, Any]
+) -> dict[str, Any]:
     """Return the values of all options that the plugin documents. Raises OptionsError and templating errors.
 
     `keywords` come from the task and the command line. They rank below variables and above settings.

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from types import CodeType
 
     from pyplay.plugins.loading.environment import PluginEnvironment
+    from pyplay.plugins.loading.importer import Importer
 
 
 class PluginCode:
@@ -44,11 +45,11 @@ class PluginCode:
             self._code = compile(self._tree, file.path, "exec", dont_inherit=True)
         self.definitions: Mapping[str, Any] | None = None
 
-    def fresh(self) -> LoadedPlugin:
+    def fresh(self, importer: Importer | None = None) -> LoadedPlugin:
         """Execute the plugin in a new module, so that it shares no state with earlier calls. Raises PlaybookError."""
         file = self.file
         with report_load_errors(file):
-            module = self._run(self._code)
+            module = self._run(self._code, importer)
             if self.definitions is None:
                 self.definitions = self.plugin_env.options(file.kind, file.name, module, file.path)
             return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.plugin_env)
@@ -85,9 +86,9 @@ class PluginCode:
         with contain_errors(self.file, "its setup", seconds):
             return self.fresh().definitions
 
-    def _run(self, code: CodeType) -> ModuleType:
+    def _run(self, code: CodeType, importer: Importer | None = None) -> ModuleType:
         name = self.file.module
-        return self.plugin_env.importer.load_code(code, name, name.rpartition(".")[0])
+        return (importer or self.plugin_env.importer).load_code(code, name, name.rpartition(".")[0])
 
 
 def _top_imports(tree: ast.Module) -> list[ast.stmt]:

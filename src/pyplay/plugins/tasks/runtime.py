@@ -12,18 +12,23 @@ import os
 import threading
 from collections import defaultdict
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.connection.kinds import DEVICE_KINDS
+from pyplay.content.collection_finder import split_name
 from pyplay.content.collection_homes import install_hint
-from pyplay.content.plugin_refusals import diagnose_unsupported
+from pyplay.content.plugin_refusals import diagnose_unsupported, is_portable_device_action
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, not_on_cluster
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.process import PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.loading.class_plugins import PluginFile
 from pyplay.plugins.tasks.action_run import ActionRun
+from pyplay.plugins.tasks.action_views import play_context
 from pyplay.plugins.tasks.become import with_become_plugin
-from pyplay.plugins.tasks.connection import with_connection_plugin
+from pyplay.plugins.tasks.connection import connection_keywords, with_connection_plugin
+from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.source import inputs
 from pyplay.source.blocking import require_thread
@@ -38,7 +43,10 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.content.collection_finder import ResolvedPlugin
     from pyplay.plugins.adapters.user_plugins import UserPlugins
+    from pyplay.plugins.network.devices import Device, Devices
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.hosts.access import HostAccess
+    from pyplay.tasks.hosts.connection_options import OptionReader
     from pyplay.tasks.hosts.option_sources import OptionSources
     from pyplay.tasks.remote import TaskRemote
 
@@ -53,6 +61,8 @@ class PluginRuntime:
         self._classes, self._plugin_env = plugins.classes, plugins.plugin_env
         self._actions: dict[ResolvedPlugin, PluginCode] = {}
         self._loaded: dict[PluginFile, PluginCode] = {}
+        self._devices: Devices | None = None
+        self._devices_lock = threading.Lock()
         self._preparing: defaultdict[ResolvedPlugin, asyncio.Lock] = defaultdict(asyncio.Lock)
         self._loading: dict[PluginFile, threading.Lock] = {}
         self._forks = threading.Semaphore(max(os.sysconf("SC_OPEN_MAX") // _FILES_PER_FORK, 4))
@@ -65,7 +75,11 @@ class PluginRuntime:
         self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
     ) -> Any:
         """Run an action plugin and return the task's result. Raises the same exceptions as built-in actions."""
-        threads = self._threads
+        threads, device = self._threads, cast("Device | None", await remote.device())
+        if device is not None and split_name(plugin.name) and plugin.path:
+            if (file := _action_file(plugin, call, on_device=True)) not in self._loaded:
+                self._loaded[file] = PluginCode(file, self._plugin_env())
+            return await ActionRun(self._loaded[file], call, context, remote, device).result(threads, None)
         async with self._preparing[plugin]:
             if plugin not in self._actions:
                 file, seconds = _action_file(plugin, call), call.settings.plugin_timeout
@@ -75,7 +89,17 @@ class PluginRuntime:
                     )
                 except ThreadError as error:
                     raise error.raised from None
-        return await ActionRun(self._actions[plugin], call, context, remote).result(threads, self._forks)
+        return await ActionRun(self._actions[plugin], call, context, remote, device).result(threads, self._forks)
+
+    def device(self, reader: OptionReader, remote: TaskRemote, context: TaskContext, access: HostAccess) -> Device:
+        """Return the network device that the task of `reader` runs on. Raises AuthorError."""
+        from pyplay.plugins.network.devices import Device, Devices  # noqa: PLC0415  # only for devices
+
+        with self._devices_lock:
+            devices = self._devices = self._devices or Devices(self._classes, self._threads, context.names, access)
+        read = partial(read_options, sources=reader.sources, keywords=connection_keywords(reader.sources))
+        file, route, become, values = devices.read(*reader.device_route(), read)
+        return Device(devices, remote, file, route, become, values, play_context(route, become))
 
     def _prepare_action(self, file: PluginFile, seconds: float) -> PluginCode:
         """Return an action plugin, and import its libraries if that is safe."""
@@ -111,7 +135,7 @@ class PluginRuntime:
     def _find(self, kind: str, name: str, sources: OptionSources, keyword: str) -> PluginCode | None:
         refuse_ahead()
         file = self._classes.find(kind, name, sources.task.collections)
-        if file is None:
+        if file is None or ("." in file.name and file.name in DEVICE_KINDS):
             return None
         if diagnostic := diagnose_unsupported(kind, file.name, sources.task.origin):
             raise OptionsError([diagnostic])
@@ -156,14 +180,14 @@ def _silence(code: PluginCode) -> PluginCode:
     return code
 
 
-def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
+def _action_file(plugin: ResolvedPlugin, call: ActionCall, *, on_device: bool = False) -> PluginFile:
     """Return the file of an action plugin. Raises PlaybookError if it is refused or missing."""
     if diagnostic := diagnose_unsupported("action", plugin.name, call.task.origin):
         raise PlaybookError([diagnostic])
     if not plugin.path:
         message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which was not found"
         raise PlaybookError.of("unknown-module", message, call.task.origin, help=install_hint(plugin.name))
-    if inputs.view().is_remote:
+    if inputs.view().is_remote and not (on_device and is_portable_device_action(plugin, call.args)):
         raise PlaybookError(
             [not_on_cluster(f"in a zone, a plan or an apply, the action plugin '{plugin.name}'", call.task.origin)]
         )

@@ -7,14 +7,14 @@ imported and created on first use, because some runs never contact a host.
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Protocol, cast
 
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Awaitable, Callable, Collection
 
     from pyplay.actions.base import Prompter
     from pyplay.config.settings import Settings
@@ -26,6 +26,18 @@ if TYPE_CHECKING:
     from pyplay.shipping.search import ModuleSearch
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.hosts.connections import Connections, Transport
+
+
+class Sessions(Protocol):
+    """The sessions with network devices. From the moment of a call on, no task gets a session that it ends."""
+
+    def release(self, hosts: Collection[str]) -> Awaitable[object]:
+        """End the sessions that only `hosts` used."""
+        ...
+
+    def reset(self, host: str | None = None) -> Awaitable[object]:
+        """End the sessions with `host`, or all."""
+        ...
 
 
 class HostAccess:
@@ -50,6 +62,7 @@ class HostAccess:
         self.job_facts: dict[str, FactRule] = {}
         self.calls = OpenCalls()
         self.before_call: Callable[[], None] = lambda: None
+        self.sessions: Sessions | None = None
         self._connections: Connections | None = None
 
     @cached_property
@@ -85,18 +98,26 @@ class HostAccess:
         )
         return Connections(connector, partial(start_runner, share=self._settings.share_process))
 
-    async def release(self, hosts: Iterable[str]) -> None:
+    async def release(self, hosts: Collection[str]) -> None:
         """Close the connections that only `hosts` used."""
+        ending = None if self.sessions is None else self.sessions.release(hosts)
         if self._connections is not None:
             await self._connections.release(hosts)
+        if ending is not None:
+            await ending
 
     async def reset(self, host: str) -> None:
         """Drop the connections of `host`, and its Runners."""
+        ending = None if self.sessions is None else self.sessions.reset(host)
         if self._connections is not None:
             await self._connections.reset(host)
+        if ending is not None:
+            await ending
 
     async def close(self) -> None:
         """Close all Runners and connections."""
+        if self.sessions is not None:
+            await self.sessions.reset()
         if self._connections is not None:
             await self._connections.close()
 

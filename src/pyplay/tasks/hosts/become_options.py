@@ -25,7 +25,7 @@ def may_have_unknown_become(task: Task, options: RunOptions, settings: Settings)
 
 
 def _bare_method(name: str) -> str:
-    return short_name(name).removeprefix("community.general.")
+    return short_name(name).removeprefix("community.general.").removeprefix("ansible.netcommon.")
 
 
 def method_name(sources: OptionSources) -> str:

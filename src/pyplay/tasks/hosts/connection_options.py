@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.base import DEFAULT_SHELL, ConnectionOptions
 from pyplay.connection.become.start import method_of
-from pyplay.connection.kinds import BECOME_METHODS, KINDS, PARAMIKO_NAMES
+from pyplay.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, PARAMIKO_NAMES
 from pyplay.connection.login.names import check_login
 from pyplay.connection.shells import shell_family
 from pyplay.contract.values import number, truth
@@ -83,6 +83,8 @@ class Destination:
     Attributes:
         interpreter: The path or name of Python. If it is None, the first of `candidates` that runs on the host is used.
         silent: Whether to suppress the message about the discovered interpreter.
+        is_device: Whether the host is a network device. `connection` is then local: as in ansible-core, modules that
+            do not talk to the device run on the controller.
     """
 
     connection: ConnectionOptions
@@ -91,6 +93,7 @@ class Destination:
     candidates: tuple[str, ...] = CANDIDATES
     silent: bool = field(default=False, compare=False)
     start: StartOptions = field(default_factory=StartOptions, compare=False)
+    is_device: bool = field(default=False, compare=False)
 
 
 class OptionReader:
@@ -119,6 +122,7 @@ class OptionReader:
         self._options, self._settings = options, settings
         self._engines = engines or EngineSettings()
         self._is_paramiko = False  # whether the user chose the connection `paramiko`
+        self._is_device = False
         # Set if the result may depend on variables other than `CONNECTION_VARIABLES`, so that it must not be cached.
         self.is_uncacheable = False
 
@@ -129,7 +133,7 @@ class OptionReader:
         """
         connection = self.connection()
         become = read_become(self.sources, connection.kind)
-        if become is not None:
+        if become is not None and not (self._is_device and become.method == "enable"):
             self.is_uncacheable = self.is_uncacheable or become.method not in BECOME_METHODS
             if become.method not in BECOME_METHODS and self._plugins is not None:
                 become = self._plugins().become(method_name(self.sources), become, self.sources)
@@ -137,6 +141,8 @@ class OptionReader:
                 method_of(become)  # an unknown method is an error even if it is not needed
             if self._is_login_user(connection, become):
                 become = None
+        else:
+            become = None
         return Destination(
             connection=connection,
             become=become,
@@ -144,7 +150,13 @@ class OptionReader:
             candidates=self.candidates(),
             silent=self._configured_interpreter().endswith("_silent"),
             start=read_start_options(self.sources, connection.kind),
+            is_device=self._is_device,
         )
+
+    def device_route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
+        """Return the login and the become options of a network device."""
+        kind = str(self._connection_name())
+        return self._ssh_options(kind, DEFAULT_SHELL), read_become(self.sources, kind)
 
     def _is_login_user(self, connection: ConnectionOptions, become: BecomeOptions) -> bool:
         """Whether become can be skipped because its user is the login user.
@@ -162,11 +174,14 @@ class OptionReader:
         self.is_uncacheable = self._is_paramiko or kind is None
         shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or DEFAULT_SHELL)
         if kind == "local":
-            directory = self.sources.templar.basedir or None  # the playbook's directory, as in ansible-core
-            return ConnectionOptions(
-                kind="local", host="localhost", address="localhost", shell_executable=shell, directory=directory
-            )
+            return self._local_options(shell)
         return self._plugin_or_engine_options(configured, shell) if kind is None else self._ssh_options(kind, shell)
+
+    def _local_options(self, shell: str) -> ConnectionOptions:
+        directory = self.sources.templar.basedir or None  # the playbook's directory, as in ansible-core
+        return ConnectionOptions(
+            kind="local", host="localhost", address="localhost", shell_executable=shell, directory=directory
+        )
 
     def _ssh_options(self, kind: str, shell: str) -> ConnectionOptions:
         """Return the options of an SSH login. Connection plugins also use these as their starting point."""
@@ -224,10 +239,15 @@ class OptionReader:
         """
         from pyplay.tasks.hosts.container_options import engine_name, may_be_plugin, read_engine  # noqa: PLC0415  # most runs use only ssh and local
 
-        if self._plugins is not None and may_be_plugin(str(configured)):
+        self._is_device = str(configured) in DEVICE_KINDS
+        is_users = not (self._is_device and "." in str(configured))  # a plugin of the user's may have the short name
+        if self._plugins is not None and is_users and may_be_plugin(str(configured)):
             route = self._plugins().connection(self._ssh_options(str(configured), shell), self.sources)
             if route.plugin is not None:
+                self._is_device = False
                 return route
+        if self._is_device:
+            return self._local_options(shell)
         kind = engine_name(str(configured), self._host, origin_of(configured) or origin_of(self._task.connection))
         return read_engine(self.sources, kind, self._engines, shell=shell, user=self._user(), timeout=self._timeout())
 

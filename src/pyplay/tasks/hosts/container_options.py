@@ -13,7 +13,8 @@ from pyplay.config.setting import SettingKind
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.containers.registry import ALL_ENGINES, ENGINES, unsupported_kind_hint
 from pyplay.connection.login.names import check_no_option
-from pyplay.content.collection_homes import home_hint, network_hint
+from pyplay.content.collection_homes import home_hint
+from pyplay.content.plugin_refusals import unsupported_reason
 from pyplay.contract.values import number, truth
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
@@ -32,7 +33,7 @@ _NON_ENGINE_KINDS = ("ssh", "openssh", "local")
 
 def may_be_plugin(kind: str) -> bool:
     """Whether a plugin may provide the connection `kind`. That is false for engines and unsupported network types."""
-    return kind not in ENGINES and not (network_hint(kind) and unsupported_kind_hint(kind))
+    return kind not in ENGINES and not unsupported_reason("connection", kind)
 
 
 def engine_name(kind: str, host: str, origin: Origin | None) -> str:

@@ -40,3 +40,7 @@ class PlayContext:
     def copy(self) -> PlayContext:
         """Return a copy."""
         return copy.copy(self)
+
+    def deserialize(self, data: dict[str, Any]) -> None:
+        """Set the attributes in `data`."""
+        vars(self).update(data)

@@ -136,7 +136,8 @@ def _call_of(argument: Any) -> Any:
 
 
 LOADERS = ("action", "become", "cache", "callback", "connection", "filter", "inventory", "lookup", "module",
-           "module_utils", "shell", "strategy", "terminal", "test", "vars")  # fmt: skip
+           "module_utils", "shell", "strategy", "terminal", "test", "vars",
+           "cliconf", "httpapi", "netconf")  # fmt: skip
 
 
 def init_plugin_loader(*_: object) -> None:

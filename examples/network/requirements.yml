@@ -1,0 +1,3 @@
+collections:
+  - ansible.netcommon
+  - cisco.ios

@@ -1,0 +1,96 @@
+"""Give each module call and each session its own copy of the collections' code.
+
+The collections expect a process for each task and device. They keep a device's configuration, and even its connection,
+in global variables. So each file is compiled once, and executed anew for each use, which takes a few milliseconds.
+"""
+
+# pyright: reportPrivateUsage=false
+# ruff: noqa: SLF001  # the copies are made from the importer's internals
+
+from __future__ import annotations
+
+import re
+from functools import cache, lru_cache
+from types import ModuleType, SimpleNamespace
+from typing import TYPE_CHECKING, Any
+
+from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
+from pyplay.plugins.loading.importer import Importer, compile_file
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from types import CodeType
+
+BASIC = "ansible.module_utils.basic"
+_STATEFUL = {f"ansible.module_utils.{name}" for name in ("basic", "secrets", "common.warnings", "common.arg_spec")}
+
+_RE = ModuleType("re")
+vars(_RE).update(vars(re), compile=lru_cache(1 << 14)(re.compile))  # the cache of `re` is too small for one collection
+
+
+class CodeCache:
+    """Compiles the files that the importer `shared` finds, each once."""
+
+    def __init__(self, shared: Importer) -> None:
+        self.shared = shared
+        self.of_file: Callable[[str], CodeType] = cache(compile_file)
+        self.of_module: Callable[[str], CodeType | None] = cache(self._of_module)
+
+    def _of_module(self, name: str) -> CodeType | None:
+        """Return the code of a module that must be executed anew, or None if its members can be shared."""
+        is_private = name.startswith(COLLECTIONS_PACKAGE) or name in _STATEFUL
+        if name.startswith("ansible.module_utils.") and not is_private:
+            is_private = (self.shared._file(name) or "").startswith(tuple(self.shared.module_utils))
+        path = self.shared._file(name) if is_private else None
+        return None if path is None else self.of_file(path)
+
+
+class PrivateImporter(Importer):
+    """An importer whose modules nobody else sees. `libraries` replaces Python libraries; None hides one."""
+
+    def __init__(self, code: CodeCache, libraries: Mapping[str, ModuleType | None] | None = None) -> None:
+        shared = code.shared
+        super().__init__(shared._plugin_run, module_utils=shared.module_utils, collections=shared.collections)
+        self._code, self._lock, self._libraries = code, shared._lock, {"re": _RE, **(libraries or {})}
+
+    def run_main(self, path: str, package: str) -> None:
+        """Run a file as a program. Other threads may import meanwhile."""
+        names = {"__name__": "__main__", "__file__": path, "__package__": package, "__builtins__": self._builtins}
+        with self._lock:
+            code = self._code.of_file(path)
+        exec(code, names)  # noqa: S102  # running the module is the purpose
+
+    def _import(self, name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:  # noqa: A002  # Python's names
+        library = name.partition(".")[0]
+        if level or library not in self._libraries:
+            return super()._import(name, globals, locals, fromlist, level)
+        if (replacement := self._libraries[library]) is None:
+            raise ModuleNotFoundError(f"pyplay does not use {library}", name=library)
+        return replacement if name == library else super()._import(name, globals, locals, fromlist, level)
+
+    def _fill(self, name: str, module: ModuleType) -> None:
+        if (code := self._code.of_module(name)) is None:
+            members = vars(self._code.shared.module(name))
+            vars(module).update({key: value for key, value in members.items() if not _is_submodule(name, key, value)})
+            return
+        module.__file__ = code.co_filename
+        if not code.co_filename.endswith("__init__.py"):
+            module.__package__ = name.rpartition(".")[0]
+        self._run(module, code)
+        if name == BASIC:
+            _leave_process_alone(module)
+
+
+def _is_submodule(package: str, name: str, value: object) -> bool:
+    return type(value) is ModuleType and value.__name__ == f"{package}.{name}"
+
+
+def _leave_process_alone(basic: Any) -> None:
+    """Keep `AnsibleModule` from changing the worker's signal handlers, locale and directory, and from its syslog."""
+
+    def nothing(*_: object, **__: object) -> None:
+        pass
+
+    basic.signal = SimpleNamespace(**{**vars(basic.signal), "signal": nothing})
+    for method in ("_check_locale", "_set_cwd", "_log_invocation", "log"):
+        setattr(basic.AnsibleModule, method, nothing)

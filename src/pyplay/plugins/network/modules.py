@@ -1,0 +1,86 @@
+"""Run a device's module in a thread of the worker, and describe the commands that it sends."""
+
+from __future__ import annotations
+
+import re
+import traceback
+from contextlib import ExitStack
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plugins.network.importing import BASIC
+from pyplay.shipping.result import CallResult
+from pyplay.source import inputs
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    import io
+    from collections.abc import Callable
+
+    from pyplay.content.collection_finder import Collections
+    from pyplay.plugins.network.importing import PrivateImporter
+    from pyplay.shipping.search import ModuleFile
+    from pyplay.source.shapes import ModuleOptions, Result
+
+_USES_CONNECTION = re.compile(rb"module_utils\.(connection|network)\b")
+_READING_RPCS = ("get", "get-config", "get-schema")
+
+
+def is_for_devices(file: ModuleFile, collections: Collections) -> bool:
+    """Whether a module may use a device's connection: it says so, or its collection has plugins for devices."""
+    collection = collections.find(".".join(file.name.split(".")[:2])) if file.package else None
+    if collection and any(inputs.is_dir(collection.directory(kind)) for kind in ("cliconf", "httpapi", "netconf")):
+        return True
+    return not file.builtin and _USES_CONNECTION.search(inputs.read_bytes(file.place)) is not None
+
+
+def run_module(
+    importer: PrivateImporter,
+    file: ModuleFile,
+    args: ModuleOptions,
+    printed: io.StringIO,
+    keep_secret: Callable[[str], None],
+) -> CallResult:
+    """Run a module, and return what a process would have given. `printed` receives what this thread prints."""
+    basic: Any = importer.import_module(BASIC)
+    results: list[str] = []
+
+    def record(module: Any, result: Result) -> None:
+        for secret in (*module.no_log_values, *result.pop("_secrets", ())):
+            keep_secret(secret)
+        results.append(basic.jsonify(result))
+
+    basic._cached_arguments.append(args)  # noqa: SLF001
+    basic.AnsibleModule._record_module_result = record  # noqa: SLF001
+    with ExitStack() as at_exit:
+        basic.atexit = SimpleNamespace(register=at_exit.callback)
+        try:
+            importer.run_main(file.place, file.package)
+        except SystemExit:
+            pass
+        except Exception:  # noqa: BLE001  # the top-level handler for a module's code
+            return CallResult(1, b"", traceback.format_exc().encode("utf-8", "replace"))
+    return CallResult(0, (results[-1] if results else printed.getvalue()).encode("utf-8", "surrogateescape"), b"")
+
+
+def unchecked_commands(module: str, args: ModuleOptions) -> list[str]:
+    """Return what a `*_command` or `*_rpc` module would send, unless all of it only reads.
+
+    Their check mode predicts nothing: they leave such a command out, or fail, or even send it.
+    """
+    if module.endswith("_rpc"):
+        return [] if args.get("rpc") in _READING_RPCS else [str(args.get("rpc"))]
+    given: Any = (args.get("commands") or args.get("command") or []) if module.endswith("_command") else []
+    commands = [str(each.get("command") if is_map(each) else each) for each in (given if is_list(given) else [given])]
+    return [] if all(map(only_shows, commands)) else commands
+
+
+def only_shows(command: str) -> bool:
+    """Whether `command` is one that the collections run even in check mode."""
+    return command.startswith("show") and "\n" not in command.strip()
+
+
+def commands_in(result: Result) -> list[str]:
+    """Return the commands that a module has sent, or predicts."""
+    commands: Any = result.get("commands") or result.get("updates")
+    return [str(command) for command in commands] if result.get("changed") and is_list(commands) else []
