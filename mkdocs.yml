@@ -38,6 +38,7 @@ nav:
       - guides/graph.md
       - guides/playsets.md
       - guides/cluster.md
+      - guides/network.md
       - guides/install.md
       - guides/mirror.md
       - guides/modules-guide.md

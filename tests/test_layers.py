@@ -114,7 +114,7 @@ def test_every_package_has_its_place() -> None:
 
 ROOMS = {
     "planning": ("apply", "predict", "lifecycle", "remove", "record", "file", "render", "snapshot", "model"),
-    "plugins": ("tasks", "callbacks", "adapters", "isolation", "loading", "api"),
+    "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "connection": ("ssh", "openssh", "login", "containers", "become"),
     "playset": ("argo", "sync", "rollout", "generators", "definition"),
     "cli": ("commands", "tools"),

@@ -18,7 +18,7 @@ from pyplay.connection.base import DEFAULT_SHELL, CommandConnection, Completed
 from pyplay.connection.peer import Peer, host_key_of
 from pyplay.contract.hints import add_become_hint
 from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import PlaybookError, PyplayError, RunnerEnded, RunnerError
+from pyplay.diagnostics.errors import AuthorError, PlaybookError, PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.no_log import logins_in, texts_in
 from pyplay.shipping.call_status import CallState, CallStatus
@@ -59,14 +59,16 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.shipping.search import ModuleFile
+    from pyplay.source.shapes import JsonObject, ModuleOptions, Result
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.tasks.hosts.connection_options import Destination, OptionReader
     from pyplay.templating.templar import Templar
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
+_FOR_DEVICES = ("", "gather_facts")  # third-party modules; other built-in ones run on the controller
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
 _MAX_MODULE_SECRETS = 1000
 _USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
@@ -81,6 +83,25 @@ class Examiner(Protocol):
         ...
 
 
+class Device(Protocol):
+    """One call's access to a network device (see `plugins.network`)."""
+
+    route: ConnectionOptions
+    become: BecomeOptions | None
+
+    def module_file(self, name: str) -> ModuleFile | None:
+        """Return the module `name`, or None if it does not use the device. Raises PlaybookError."""
+        ...
+
+    async def run(self, file: ModuleFile, args: ModuleOptions, *, main: bool, terms: JsonObject | None) -> Result:
+        """Run a module. `args` includes the internal arguments, and `terms` are those of an `Examiner`."""
+        ...
+
+    async def reconnect(self) -> None:
+        """End the session, and begin a new one. Raises HostUnreachable."""
+        ...
+
+
 class TaskPlugins(RoutePlugins, Protocol):
     """Runs the plugins of users and collections. It is created when the first plugin is needed (`plugins.tasks`)."""
 
@@ -88,6 +109,10 @@ class TaskPlugins(RoutePlugins, Protocol):
         self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
     ) -> Any:
         """Run an action plugin and return the task's result. Raises the same exceptions as built-in actions."""
+        ...
+
+    def device(self, reader: OptionReader, remote: TaskRemote, context: TaskContext, access: HostAccess) -> Device:
+        """Return the network device that the task of `reader` runs on. Raises AuthorError."""
         ...
 
 
@@ -104,6 +129,7 @@ class TaskRemote:
         self._plugins = plugins
         self._request, self._context, self._access = request, context, access
         self._destination: Destination | None = None
+        self._device: Device | None = None
         self._answered: tuple[Destination, RunnerClient]  # of the last call that has returned
         self._environment: dict[str, str] = {}
         self._open_files = 0  # the modules' limit on open files, or 0 to keep that of the host
@@ -122,6 +148,9 @@ class TaskRemote:
         examiner: Examiner | None = None,
     ) -> Result:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
+        if not traits_of(name).name and (device := await self.device()) and (file := device.module_file(name)):
+            terms = examiner(self.build(name), self._access.builder)[1] if examiner else None
+            return await device.run(file, self._for_device(file, args, check_mode=check_mode), main=main, terms=terms)
         module = self.build(name, is_carrier=examiner is not None and name == _CARRIER)
         destination = await self._prepare()
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
@@ -136,7 +165,9 @@ class TaskRemote:
         await self._close_blocking_runners(module.name, args, destination)
         module_args = _for_json(args)
         secrets = self._keep_secrets(module, module_args)
-        module_args |= self._internal_arguments(module, destination, check_mode=check_mode)
+        module_args |= self._internal_arguments(module.name, destination, check_mode=check_mode)
+        if self._open_files and module.style in ("pyplay", "python"):
+            module_args["_ansible_rlimit_nofile"] = self._open_files
         if module.style == "python" or (secrets and module.style == "pyplay"):
             module_args["_ansible_secrets"] = secrets  # to be left out of the host's log
         interpreters = (
@@ -303,6 +334,22 @@ class TaskRemote:
         module = self.build(name)
         return None if module.builtin else self._access.builder.declarations.get(module.name)
 
+    async def device(self) -> Device | None:
+        """Return the task's host if it is a network device. Raises AuthorError if its options are invalid."""
+        try:
+            is_device = (await self._prepare()).is_device
+        except AuthorError:  # raised again if the host is contacted
+            return None
+        if is_device and self._device is None and (plugins := self._plugins) is not None:
+            self._device = await self._context.evaluator.run(
+                lambda: plugins().device(self._option_reader(), self, self._context, self._access)
+            )
+        return self._device
+
+    def _for_device(self, file: ModuleFile, args: ModuleOptions, *, check_mode: bool | None) -> ModuleOptions:
+        self._check_lost()
+        return _for_json(args) | self._internal_arguments(file.name, self.destination, check_mode=check_mode)
+
     def action_plugin(self) -> Action | None:
         """Return the action plugin of a user or a collection that runs the task, or None if it has none."""
         plugin = self._context.names.action_plugin(self._request.task)
@@ -386,6 +433,9 @@ class TaskRemote:
     async def reset(self, connect_timeout: float | None = None) -> None:
         """Close the connection and its Runners. The next call reconnects, with `connect_timeout` if that is given."""
         self._lost = None
+        if device := await self.device():
+            await device.reconnect()
+            return
         self._connect_timeout = connect_timeout
         await self._access.connections.drop((await self._prepare()).connection)
         self._destination = None
@@ -393,6 +443,9 @@ class TaskRemote:
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
         """Return the task's connection options, and its become options (None if it runs as the login user)."""
         destination = await self._prepare()
+        is_for_device = destination.is_device and traits_of(self._request.task.resolved_action).name in _FOR_DEVICES
+        if is_for_device and (device := await self.device()):
+            return device.route, device.become
         return destination.connection, destination.become
 
     async def is_local(self) -> bool:
@@ -429,10 +482,10 @@ class TaskRemote:
             option_sources.check_program(name, templar, value, kind, request.target)
         return None if value is None else {module.shebang_program: str(value)}
 
-    def _read_destination(self) -> tuple[Destination, dict[str, str]]:
+    def _option_reader(self) -> OptionReader:
         request, context = self._request, self._context
         there = context.variables.templar(request.target, request.play, request.task)
-        reader = connection_options.OptionReader(
+        return connection_options.OptionReader(
             request.target,
             there.with_vars(request.overlay) if request.overlay else there,
             request.task,
@@ -443,6 +496,9 @@ class TaskRemote:
             engines=context.engines,
             plugins=self._plugins,
         )
+
+    def _read_destination(self) -> tuple[Destination, dict[str, str]]:
+        request, context, reader = self._request, self._context, self._option_reader()
         self._open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
         destination = context.destinations.read(reader)
         login, secrets = destination.connection, request.templar.environment.secrets
@@ -452,9 +508,7 @@ class TaskRemote:
                 secrets.add(text)
         return destination, environment_of(request.templar, request.task)
 
-    def _internal_arguments(
-        self, module: BuiltModule, destination: Destination, *, check_mode: bool | None
-    ) -> dict[str, Any]:
+    def _internal_arguments(self, module: str, destination: Destination, *, check_mode: bool | None) -> dict[str, Any]:
         """Return the `_ansible_*` arguments that every module gets. Third-party modules expect all of them."""
         request, settings, start = self._request, self._context.settings, destination.start
         return {
@@ -464,7 +518,7 @@ class TaskRemote:
             "_ansible_no_log": request.private or start.no_target_syslog,
             "_ansible_verbosity": self._context.options.verbosity,
             "_ansible_debug": False,
-            "_ansible_module_name": module.name,
+            "_ansible_module_name": module,
             "_ansible_version": settings.compatible_version,
             "_ansible_syslog_facility": start.syslog_facility,
             "_ansible_target_log_info": start.target_log_info,
@@ -476,11 +530,6 @@ class TaskRemote:
             "_ansible_tmpdir": None,
             "_ansible_remote_tmp": start.remote_tmp,
             **({"_ansible_system_tmpdirs": start.system_tmpdirs} if start.system_tmpdirs != _USUAL_TMPDIRS else {}),
-            **(
-                {"_ansible_rlimit_nofile": self._open_files}
-                if self._open_files and module.style in ("pyplay", "python")
-                else {}
-            ),
         }
 
     def _note_interpreter(self, result: Result, runner: RunnerClient, destination: Destination) -> None:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.open import reason_for_system_ssh
+from pyplay.content.plugin_refusals import is_portable_device_action
 from pyplay.contract.values import variable
 from pyplay.playbook.action_table import traits_of
 from pyplay.source import inputs
@@ -30,7 +31,7 @@ def zone_of(host_templar: Templar) -> str:
 
 def controller_program(task: Task, search: ModuleSearch) -> str:
     """Return the name of the program or plugin that `task` runs on the controller, or "" if there is none."""
-    if plugin := search.action_plugin(task):
+    if (plugin := search.action_plugin(task)) and not is_portable_device_action(plugin, task.args):
         return f"the action plugin '{plugin.name}'"
     return "synchronize" if traits_of(task.resolved_action).name == "synchronize" else ""
 

@@ -18,6 +18,7 @@ from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.planning.apply.deviations import difference_line
+from pyplay.planning.apply.device_commands import changed_commands, configures_device
 from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
 from pyplay.planning.apply.rereads import ReadTrail, Reread, explanation, reread_of, source_of
 from pyplay.planning.model.removals import RemovalAnswer, Status
@@ -186,6 +187,10 @@ class AppliedItem:
             return to_stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._verify_unchanged(call)
+        if self._settled and configures_device(step):
+            lines = await changed_commands(step, self._item.context, self._recorder.probe_request())
+            if lines:
+                raise _contradiction(lines)
         self._planned_step = self._reference = step
         self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
         return await proceed(call)

@@ -18,6 +18,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
 from pyplay.ledger.resources.model import Change
+from pyplay.planning.apply.device_commands import changed_commands, configures_device
 from pyplay.planning.apply.observations import Observation, inventory_of, observations_of
 from pyplay.planning.record.direct_mode import DirectAccess
 from pyplay.planning.record.examine import Terms, examine
@@ -77,8 +78,19 @@ class ComparisonRun:
                 await self._compare(remote, observations)
             except _CANNOT_PROBE:
                 self._unprobed.add(observations[0].step.scope or self._host)
-        report = {COMPARISON: Comparison(tuple(self._mismatches.values()), frozenset(self._unprobed))}
+        mismatches = (*self._mismatches.values(), *await self._compare_devices())
+        report = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
         return TaskResult(host=self._host, task_id=self._task.id, result=report)
+
+    async def _compare_devices(self) -> list[Mismatch]:
+        """Return the steps whose commands have changed. A network device is still as the plan found it."""
+        mismatches: list[Mismatch] = []
+        for step in filter(configures_device, self._terms.plan.hosts[self._host].steps):
+            if (step.scope or self._host) in self._work.machines and (step.is_work or not self._terms.no_refresh):
+                with suppress(*_CANNOT_PROBE):
+                    if lines := await changed_commands(step, self._context, self._remote_of(step).request):
+                        mismatches.append(Mismatch(tuple(lines), step.address if step.once and step.scope else ""))
+        return mismatches
 
     async def _groups(self) -> list[_Group]:
         """Return the observations to compare, grouped by where and as whom their probes ran."""

@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.containers.registry import ENGINES
-from pyplay.connection.kinds import BECOME_METHODS, KINDS, LOCAL_KINDS, SSH_KINDS
+from pyplay.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOCAL_KINDS, SSH_KINDS
 from pyplay.connection.login.config import SshConfigError, SshConfigs
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import plan_login
@@ -83,6 +83,8 @@ class ClusterCheck:
         options, settings, get = self._project.options, self._project.settings, templar.scope.get
         given = get("ansible_connection") if "ansible_connection" in defined else None
         kind = str(first_defined(given, task.connection, options.connection, settings.transport, "ssh"))
+        if kind in DEVICE_KINDS:
+            return None
         if kind not in KINDS and kind not in ENGINES and (problem := self._plugin("connection", kind, task)):
             return problem
         if read_boolean(first_defined(get("ansible_become"), task.become, options.become or None, settings.become)):
