@@ -1,18 +1,23 @@
-"""What a cluster costs its controller for each host and task, and what it adds to a round. Linux only.
+"""What a cluster costs and gains. Linux only.
 
-    python benchmarks/cluster.py [--hosts 1000 10000]
+    python benchmarks/cluster.py [--broker rabbitmq] [--hosts 1000 10000]
+    python benchmarks/cluster.py [--broker rabbitmq] --fleet /var/tmp/lab/fleet.ini   # after: lab/lab fleet 50 --rtt 80
 
-The hosts are simulated: each task renders a text in its worker, which becomes a variable, and nothing is contacted. The
-controller's figures include its relays. Each is the difference between a short and a long playbook.
+The first form simulates hosts: each task renders a text in its worker, which becomes a variable, and nothing is
+contacted. The second runs W1 over SSH: locally, 80 ms from the hosts, and through a worker that is beside the hosts and
+80 ms from the broker. The controller's figures include its relays, or its forked workers.
 """
 
 from __future__ import annotations
 
 import argparse
+import asyncio
 import os
+import statistics
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from contextlib import suppress
 from itertools import product
@@ -21,14 +26,14 @@ from typing import NamedTuple
 
 sys.path.append(str(Path(__file__).parents[1] / "examples"))
 
+from delay import Line
 from local_cluster import LocalCluster, local_cluster
 
 VALUE = "\"{{ inventory_hostname }} says {{ 'x' * 100 }}\""
-TASKS = {
-    "set_fact": f"set_fact: {{said: {VALUE}}}",
-    "debug, registered": f"{{debug: {{msg: {VALUE}}}, register: said}}",
-}
-SHORT, LONG, ROUNDS = 2, 22, 1000
+SET_FACT = f"set_fact: {{said: {VALUE}}}"
+SHORT, LONG, ROUNDS = 2, 12, 500
+W1, W1_TASKS = Path(__file__).parent / "workloads/w1/site.yml", 30
+ROUND_TRIP, NEAR_PORT = 0.08, 2222  # the fleet's inventory has the far port
 
 
 class Cost(NamedTuple):
@@ -36,9 +41,7 @@ class Cost(NamedTuple):
 
     wall: float
     cpu: float
-    memory: int
-    redis_cpu: float
-    redis_bytes: int
+    memory: float
 
 
 def memory_of(pid: int) -> int:
@@ -51,48 +54,86 @@ def memory_of(pid: int) -> int:
     return 0
 
 
-def measure(cluster: LocalCluster, executor: str, hosts: int, task: str, count: int) -> Cost:
-    """Run `task` `count` times on `hosts` hosts."""
-
-    def server_totals() -> tuple[float, int]:
-        with cluster.client() as client:
-            info = client.info()
-        return info["used_cpu_user"] + info["used_cpu_sys"], info["total_net_input_bytes"]
-
-    top = cluster.directory
-    (top / "hosts.ini").write_text(f"host[1:{hosts}].invalid\n")
-    (top / "site.yml").write_text("- hosts: all\n  gather_facts: false\n  tasks:\n" + f"  - {task}\n" * count)
-    words = [sys.executable, "-m", "pyplay", "--executor", executor, "-i", "hosts.ini", "-f", "1000", "site.yml"]
+def measure(top: Path, executor: str, *arguments: str) -> Cost:
+    """Run pyplay in the directory `top`."""
+    words = [sys.executable, "-m", "pyplay", "--executor", executor, "-f", "1000", *arguments]
     environment = os.environ | {"XDG_STATE_HOME": str(top)}
-    before, began, memory = server_totals(), time.monotonic(), 0
+    began, memory = time.monotonic(), 0
     with subprocess.Popen(words, cwd=top, env=environment, stdout=subprocess.DEVNULL) as process:
         while not (ended := os.wait4(process.pid, os.WNOHANG))[0]:
             memory = max(memory, memory_of(process.pid))
-            time.sleep(0.05)
-    wall, (_, status, usage), after = time.monotonic() - began, ended, server_totals()
-    if status:
+            time.sleep(0.1)
+    if ended[1]:
         raise SystemExit("the run has failed")
-    return Cost(wall, usage.ru_utime + usage.ru_stime, memory, after[0] - before[0], after[1] - before[1])
+    return Cost(time.monotonic() - began, ended[2].ru_utime + ended[2].ru_stime, memory)
+
+
+def simulate(top: Path, executor: str, hosts: int, count: int) -> Cost:
+    """Run `count` tasks on `hosts` simulated hosts."""
+    (top / "hosts.ini").write_text(f"host[1:{hosts}].invalid\n")
+    (top / "site.yml").write_text("- hosts: all\n  gather_facts: false\n  tasks:\n" + f"  - {SET_FACT}\n" * count)
+    return measure(top, executor, "-i", "hosts.ini", "site.yml")
+
+
+def simulated(cluster: LocalCluster, counts: list[int]) -> None:
+    """Print the cost of a host's task, and of a round. Each is the difference between a short and a long playbook."""
+    top, executors = cluster.directory, {"forked pool": "local", "cluster": cluster.url}
+    for name in ("w1", "w2"):
+        cluster.start_worker(name)
+    cluster.wait_for_workers()
+    for hosts, (name, executor) in product(counts, executors.items()):
+        short, long = (simulate(top, executor, hosts, count) for count in (SHORT, LONG))
+        each = Cost(*((more - less) / hosts / (LONG - SHORT) for less, more in zip(short, long, strict=True)))
+        print(f"{name}, {hosts} hosts, each task: {each.cpu * 1e3:.3f} ms of CPU, {each.memory:.0f} bytes", flush=True)
+    for name, executor in executors.items():
+        short, long = (simulate(top, executor, 1, count) for count in (1, ROUNDS + 1))
+        print(f"{name}: {short.wall:.2f} s for one task, {(long.wall - short.wall) / ROUNDS * 1e3:.2f} ms a round")
+
+
+def far_port(port: int) -> int:
+    """Return a port of loopback that leads to `port`, with `ROUND_TRIP` added."""
+
+    async def take(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        far_reader, far_writer = await asyncio.open_connection("127.0.0.1", port)
+        there, back = Line(reader, far_writer, ROUND_TRIP / 2), Line(far_reader, writer, ROUND_TRIP / 2)
+        await asyncio.gather(there.carry(), back.carry())
+
+    loop = asyncio.new_event_loop()
+    server = loop.run_until_complete(asyncio.start_server(take, "127.0.0.1", 0))
+    threading.Thread(target=loop.run_forever, daemon=True).start()
+    return server.sockets[0].getsockname()[1]
+
+
+def distant(cluster: LocalCluster, fleet: Path, runs: int) -> None:
+    """Print the medians of W1 on the lab's fleet. The first run, which changes the hosts, does not count."""
+    url = cluster.url_of("worker").replace(f":{cluster.port}?", f":{far_port(cluster.port)}?")
+    cluster.start_worker("far", PYPLAY_EXECUTOR=url)
+    cluster.wait_for_workers()
+    tasks = fleet.read_text().count("ansible_host=") * W1_TASKS
+    words = ("-i", str(fleet), str(W1), "-e", '{"work": "/tmp/w1/{{ inventory_hostname }}"}')
+    near = ("-e", f"ansible_port={NEAR_PORT}")
+    measure(cluster.directory, "local", *words, *near)
+    contestants = {"local": ("local", *words), "cluster": (cluster.url, *words, *near)}
+    rows = [{name: measure(cluster.directory, *call) for name, call in contestants.items()} for _ in range(runs)]
+    for name in contestants:
+        wall, cpu, _ = map(statistics.median, zip(*(row[name] for row in rows), strict=True))
+        print(f"{name}: {wall:.1f} s; the controller's CPU: {cpu:.1f} s, {cpu / tasks * 1e3:.2f} ms a host and task")
 
 
 def main() -> None:
     """Print the figures."""
-    parser = argparse.ArgumentParser(description="Measure the controller of a cluster with two workers.")
-    parser.add_argument("--hosts", nargs="+", default=[1000, 10_000], type=int)
+    parser = argparse.ArgumentParser(description="Measure a cluster.")
+    parser.add_argument("--hosts", nargs="*", default=[1000, 10_000], type=int)
+    parser.add_argument("--broker", default="redis", choices=("redis", "rabbitmq"))
+    parser.add_argument("--fleet", type=Path)
+    parser.add_argument("--runs", default=3, type=int)
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as top, local_cluster(Path(top), workers=2) as cluster:
-        for (name, task), hosts in product(TASKS.items(), options.hosts):
-            short, long = (measure(cluster, cluster.url, hosts, task, count) for count in (SHORT, LONG))
-            each = Cost(*((more - less) / hosts / (LONG - SHORT) for less, more in zip(short, long, strict=True)))
-            print(
-                f"{name}, {hosts} hosts, each: controller {each.cpu * 1e3:.3f} ms, {each.memory:.0f} bytes;"
-                f" Redis {each.redis_cpu * 1e3:.4f} ms, {each.redis_bytes:.0f} bytes in."
-                f" With {LONG} tasks: controller {long.cpu:.1f} s, {long.memory >> 20} MiB",
-                flush=True,
-            )
-        for name, executor in ("forked pool", "local"), ("cluster", cluster.url):
-            short, long = (measure(cluster, executor, 1, TASKS["set_fact"], count) for count in (1, ROUNDS + 1))
-            print(f"{name}: {short.wall:.2f} s for one task, {(long.wall - short.wall) / ROUNDS * 1e3:.2f} ms a round")
+    with tempfile.TemporaryDirectory() as top, local_cluster(Path(top), broker=options.broker) as cluster:
+        if options.fleet:
+            distant(cluster, options.fleet.absolute(), options.runs)
+        else:
+            simulated(cluster, options.hosts)
+    print(f"load: {os.getloadavg()[0]:.1f}")
 
 
 if __name__ == "__main__":

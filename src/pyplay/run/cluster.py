@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.executor.cluster.nodes import Node
+    from pyplay.executor.cluster.server import Server
     from pyplay.executor.inputs import WorkerInputs
     from pyplay.executor.pool import WorkerPool
     from pyplay.executor.shared_tasks import SharedTasks
@@ -47,14 +48,15 @@ def open_cluster(
     server, plays = Server.of(project.settings.executor, project.settings.executor_timeout), list(inputs.plays.values())
     if problems := list(_refusals(project, plays)):
         raise OptionsError(problems)
-    server.check()
-    zones = _Zones(project, plays)
-    nodes = find_nodes(server, project.warn, zones.hosts, _PATIENCE_SECONDS)
-    if not nodes:
-        hint = "start one with `celery -A pyplay.executor.cluster.app worker`, with PYPLAY_EXECUTOR set to its URL"
-        raise OptionsError.of("no-worker", f"the cluster at {server} has no worker", help=hint)
-    if problems := list(zones.without_workers(nodes)):
-        raise OptionsError(problems)
+    zygote = relay_zygote(server, inputs, log)  # it imports its code while the workers answer
+    try:
+        server.check()
+        zones = _Zones(project, plays)
+        nodes = find_nodes(server, project.warn, zones.hosts, _PATIENCE_SECONDS)
+        zones.check_served(server, nodes)
+    except BaseException:
+        zygote.close()
+        raise
 
     def stays_here(task: Task) -> bool:
         with suppress(AuthorError):  # the worker reports an unknown module
@@ -67,7 +69,7 @@ def open_cluster(
     pool = ClusterPool(
         shared_tasks, project.secrets, server=server, nodes=nodes, stays_here=stays_here, **placing, **options
     )
-    return pool, relay_zygote(server, inputs, log)
+    return pool, zygote
 
 
 def _refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
@@ -112,11 +114,16 @@ class _Zones:
                     zones[host] |= {zone or DEFAULT_ZONE} - {DEFAULT_ZONE}
         return zones
 
-    def without_workers(self, nodes: Sequence[Node]) -> Iterator[Diagnostic]:
-        """Yield an error for each zone that has hosts, but none of `nodes`."""
-        served = {zone for node in nodes for zone in node.zones}
+    def check_served(self, server: Server, nodes: Sequence[Node]) -> None:
+        """Raise OptionsError if there are no `nodes`, or none for a zone that has hosts."""
+        if not nodes:
+            hint = "start one with `celery -A pyplay.executor.cluster.app worker`, with PYPLAY_EXECUTOR set to its URL"
+            raise OptionsError.of("no-worker", f"the cluster at {server} has no worker", help=hint)
+        served, problems = {zone for node in nodes for zone in node.zones}, list[Diagnostic]()
         for zone, hosts in self.hosts.items():
             if zone not in served:
                 names = join_names(hosts, _MAX_NAMED_HOSTS)
                 hint = f"start a worker with --queues {zone}, or set {ZONE} to one of: {', '.join(sorted(served))}"
-                yield Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint)
+                problems.append(Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint))
+        if problems:
+            raise OptionsError(problems)

@@ -33,7 +33,7 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
     stat_result = inputs.stat(path)
     host, owner, mtime = inputs.constant(
         ("template", stat_result.st_uid, stat_result.st_mtime),
-        lambda: inputs.on_controller(_describe_file, stat_result),
+        lambda: inputs.on_controller(describe_file, stat_result),
     )
     variables: dict[str, Any] = {
         "template_host": host,
@@ -49,7 +49,7 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
     return variables
 
 
-def _describe_file(stat_result: os.stat_result) -> tuple[str, str, dt.datetime]:
+def describe_file(stat_result: os.stat_result) -> tuple[str, str, dt.datetime]:
     """Return the controller's host name, and the file's owner name and local modification time."""
     try:
         owner = pwd.getpwuid(stat_result.st_uid).pw_name

@@ -23,7 +23,7 @@ def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):
     meet = "touch {{ playbook_dir }}/{{ me }}; " + shell_wait("{{ playbook_dir }}/{{ other }}")
     tasks = [
         {"shell": meet + "; test -e {{ playbook_dir }}/{{ other }}"},
-        {"copy": {"src": "file", "dest": "~/{{ me }}"}},
+        {"copy": {"src": "{{ 'file' }}", "dest": "~/{{ me }}"}},
         {"debug": {"msg": "{{ inventory_hostname }} on {{ 0 | worker }} for {{ me }}"}},
     ]
     zones = {"host_vars/demo1.yml": "pyplay_zone: west", "host_vars/demo2.yml": "pyplay_zone: east"}

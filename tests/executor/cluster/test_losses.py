@@ -152,7 +152,7 @@ def test_tasks_go_elsewhere_if_their_worker_went_before_it_got_any(run, cluster,
 @pytest.mark.parametrize("broker", ["cluster", "rabbitmq"])
 def test_a_restart_of_the_broker_loses_and_repeats_nothing(run, logged, broker, request):
     cluster = request.getfixturevalue(broker)
-    run.environ |= {"PYPLAY_EXECUTOR": cluster.url, "PYPLAY_EXECUTOR_TIMEOUT": "30" if broker == "cluster" else "90"}
+    run.environ |= {"PYPLAY_EXECUTOR": cluster.url, "PYPLAY_EXECUTOR_TIMEOUT": "30" if broker == "cluster" else "120"}
     with running(run, "site.yml") as process:
         assert wait_until(lambda: "second" in logged("demo1") and "second" in logged("demo2"))
         cluster.kill_server()

@@ -14,6 +14,7 @@ import signal
 import sys
 import threading
 from base64 import b64decode, b64encode
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -30,7 +31,7 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.executor.cluster.nodes import PYTHON
 from pyplay.executor.cluster.requests import results_queue
 from pyplay.executor.cluster.responses import Request
-from pyplay.executor.cluster.server import Server
+from pyplay.executor.cluster.server import SERVER_ERRORS, Server
 from pyplay.executor.cluster.sessions import Sessions
 from pyplay.executor.cluster.zones import DEFAULT_ZONE
 from pyplay.startup.dataclass import replace
@@ -167,6 +168,13 @@ def prepare(sender: Any, **_: Any) -> None:
         sys.exit(f"error: cannot create a directory in {parent}: {error.strerror}; correct PYPLAY_WORKER_FILES")
     sender.pool_cls, sender.consumer_cls = _Threads, _Consumer
     app.amqp.queues.select_add(_server.queue(_QUEUE, exchange=Exchange(_QUEUE, auto_delete=True), routing_key=_QUEUE))
+
+
+@signals.worker_ready.connect
+def warm_up(**_: Any) -> None:
+    """Connect for replies now. Far from the broker, that takes longer than a controller waits for the nodes."""
+    with suppress(*SERVER_ERRORS), app.producer_or_acquire() as producer:
+        producer.connection.ensure_connection(max_retries=0).default_channel  # noqa: B018  # opens it
 
 
 @signals.worker_ready.connect

@@ -1,7 +1,8 @@
 """Give a worker the controller's files and environment.
 
 The worker asks for each thing when a task needs it. Contents are kept under their SHA-256, in a directory that all
-processes of the node share, so a node gets each content once.
+processes of the node share, so a node gets each content once. To save round trips, a round brings along what
+the worker would ask about the task's `src`.
 """
 
 from __future__ import annotations
@@ -15,51 +16,69 @@ import os
 import shutil
 import time
 from collections.abc import Mapping, MutableMapping
+from contextlib import nullcontext, suppress
 from typing import TYPE_CHECKING, Any, TypeVar
 
 import pyplay
-from pyplay.executor.cluster.calls import Peer, outcome_of
+from pyplay.executor.cluster.calls import Peer, dumps, outcome_of
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.places import search_path, subdirectory
 from pyplay.shipping.search import builtin_directory
 from pyplay.source import inputs
 from pyplay.source.blocking import require_thread
+from pyplay.templating.file_variables import describe_file
+from pyplay.templating.lookups.search import candidates
+from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from contextlib import AbstractContextManager
     from pathlib import Path
 
+    from pyplay.playbook.model import Play, Task
+
 T = TypeVar("T")
 
 _PIECE_BYTES = 1 << 20
+_SMALL_BYTES = 1 << 16  # a file up to this size comes with its round
 _FRESH_SECONDS = 1.0  # a task may wait for a file with `until`
 _digests: dict[tuple[int, ...], tuple[str, int]] = {}  # on the controller, by the identity and state of the file
 _SETTLED_SECONDS = 3.0  # timestamps are coarse, so a younger file may change without a trace
 
 
 class ControllerView(inputs.InputView):
-    """The view of a cluster's worker. `own` is a copy of the controller's view, which records and replays answers."""
+    """The view of a cluster's worker. `store` is the node's directory of contents."""
 
     is_remote = True
 
-    def __init__(self, peer: Peer, own: inputs.InputView, store: Path) -> None:
-        self._peer, self._own, self._store = peer, own, store
-        self.is_live, self.began = own.is_live, own.began
+    def __init__(self, peer: Peer, store: Path) -> None:
+        self._peer, self._own, self._store = peer, inputs.InputView(), store
         self._installation = (f"{os.path.dirname(pyplay.__file__)}/", f"{builtin_directory()}/")  # noqa: PTH120  # text
+        self._small_files: dict[str, bytes] = {}  # by SHA-256
         self.forget()
+
+    def follow(self, own: inputs.InputView) -> None:
+        """Record and replay answers with `own`, a copy of the controller's view."""
+        self._own, self.is_live, self.began = own, own.is_live, own.began
 
     def forget(self) -> None:
         """Drop the cached replies, because the controller's files may have changed."""
         self._replies: dict[bytes, bytes] = {}
         self._expiry = time.monotonic() + _FRESH_SECONDS
 
+    def expect(self, replies: dict[bytes, bytes], small_files: dict[str, bytes]) -> None:
+        """Forget the cached replies, and take those of `SourceForecast` instead."""
+        self._small_files |= small_files
+        self._replies, self._expiry = replies, time.monotonic() + _FRESH_SECONDS
+
     def on_controller(self, function: Callable[..., T], *args: Any) -> T:
         """See `InputView`. The hosts of a round mostly ask the same, so the reply is cached."""
         if time.monotonic() > self._expiry:
             self.forget()
-        request, replies = self._peer.root.call.request(self.circumstances(), function, *args), self._replies
-        if request not in replies:
-            replies[request] = self._peer.call(request).result()
-        return outcome_of(replies[request])
+        question, replies = (self.circumstances(), function, *args), self._replies
+        if (key := dumps(question)) not in replies:
+            replies[key] = self._peer.call(self._peer.root.call.request(*question)).result()
+        return outcome_of(replies[key])
 
     def create_on_controller(self, factory: Callable[..., T], *args: Any) -> T:
         """See `InputView`."""
@@ -77,6 +96,8 @@ class ControllerView(inputs.InputView):
         if self._is_installed(name):
             return name
         digest, size = self.on_controller(_digest, name)
+        if digest in self._small_files:
+            return self._small_files[digest]
         if not (stored := self._store / digest).exists():
             if size > _PIECE_BYTES:
                 require_thread()
@@ -198,6 +219,41 @@ def _plain(path: inputs.StrPath) -> str:
 
 
 # The rest runs on the controller.
+
+
+class SourceForecast:
+    """Answers in advance what one session would ask about the file that a task names as `src`."""
+
+    def __init__(self) -> None:
+        self._sent: set[str] = set()
+
+    def of(self, play: Play, task: Task) -> tuple[dict[bytes, bytes], dict[str, bytes]]:
+        """Return the arguments of `ControllerView.expect`. They are empty unless the task is sure to read the file."""
+        replies, small_files = dict[bytes, bytes](), dict[str, bytes]()
+
+        def ask(function: Callable[..., T], *args: Any) -> T:
+            key = dumps((nullcontext, function, *args))
+            try:
+                replies[key] = dumps((value := function(*args), None))
+            except OSError as error:
+                replies[key] = dumps((None, error))
+                raise
+            return value
+
+        src = task.args.get("src") if traits_of(task.resolved_action).name in ("copy", "template") else None
+        is_read = isinstance(src, str) and not (is_template(src) or task.when or "remote_src" in task.args)
+        if not (is_read and inputs.view().is_live):
+            return replies, small_files
+        for path in candidates(search_path(play, task), play.basedir, subdirectory(task), _plain(str(src))):
+            with suppress(OSError, ValueError):
+                ask(describe_file, status := ask(_query_path, os.stat, _plain(path)))
+                if status.st_size <= _SMALL_BYTES and (digest := ask(_digest, _plain(path))[0]) not in self._sent:
+                    self._sent.add(digest)
+                    content = inputs.read_bytes(path)
+                    small_files[hashlib.sha256(content).hexdigest()] = content
+            if inputs.exists(path):
+                break
+        return replies, small_files
 
 
 def _query_path(function: Callable[[Any], T], path: str) -> T:

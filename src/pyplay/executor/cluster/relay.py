@@ -21,6 +21,7 @@ from pyplay.contract.executor import Notice
 from pyplay.diagnostics.model import Severity
 from pyplay.executor.cluster import tunnels
 from pyplay.executor.cluster.calls import Peer, Shared, dumps, reduce_vault
+from pyplay.executor.cluster.files import SourceForecast
 from pyplay.executor.cluster.lookups import LookupService
 from pyplay.executor.cluster.requests import Requests
 from pyplay.executor.cluster.variable_feed import HOLDS_VAULT, VariableFeed, without_variables
@@ -122,7 +123,7 @@ class Relay:
         self._loop, self._threads = asyncio.get_running_loop(), ThreadPoolExecutor(_MAX_THREADS)
         self.ended: asyncio.Future[str] = self._loop.create_future()  # the reason, or "" after an orderly end
         self._peer = Peer(self._send, self, calls=self._soon, casts=self._soon)
-        self._worker, self._rounds = self._peer.root, 0
+        self._worker, self._rounds, self._sources = self._peer.root, 0, SourceForecast()
         # The secrets that the controller had found when the run began, until a message contains them.
         self._secrets = {text.encode("utf-8", "surrogatepass"): text for text in setup.environment.secrets}
         setup.shared_tasks.codec.encode_as(VaultSecrets, reduce_vault)
@@ -155,7 +156,7 @@ class Relay:
 
     def _pass_on(self, payload: bytes) -> None:
         """Take note of a message from the pool, and pass it on if it is for the worker."""
-        shared, variables = self._setup.shared_tasks, b""
+        shared, variables, files = self._setup.shared_tasks, b"", ()
         match message := shared.codec.decode(payload):
             case PromptAnswer(number) if number < 0:
                 self._prompter.answer(replace(message, number=-number))
@@ -165,13 +166,14 @@ class Relay:
                 payload = shared.codec.encode(message)
                 shared.learn(message)
             case RunRound(work):
-                self._basedir = shared.plays[shared.tasks[work.task_id].play_id].basedir
+                play = shared.plays[(task := shared.tasks[work.task_id]).play_id]
+                self._basedir, files = play.basedir, self._sources.of(play, task)
                 variables, self._rounds = frame(shared.codec.encode(self._feed.before(work))), self._rounds + 1
                 payload = shared.codec.encode(message) if HOLDS_VAULT in payload else payload
                 self.requests.begin_round(f"round={self._rounds}, hosts={len(work.hosts)}")
             case _:
                 pass
-        self._worker.deliver.cast(variables + frame(payload))
+        self._worker.deliver.cast(variables + frame(payload), *files)
 
     def connect(self, run: WorkerInputs) -> None:
         """Open the session, and send it the run without the variables of hosts, and without passwords."""

@@ -67,9 +67,9 @@ class Session:
         self._responses, self._store = responses, store
         self._ours, self._theirs = socket.socketpair()
         self._begun = Future[tuple[Any, ...] | None]()
-        self._view: ControllerView | None = None
         self._secrets, self._writer = SecretTexts(), ThreadPoolExecutor(1)
         self._peer = Peer(responses.send, self, calls=ThreadPoolExecutor().submit, casts=_at_once)
+        self._view = ControllerView(self._peer, store)
 
     def run(self) -> None:
         """Run the worker in this thread, until it is closed or has lost the controller."""
@@ -89,7 +89,7 @@ class Session:
 
     def _set_up(self, pickled: bytes, time_zone: str | bytes, lookups: Any, feed: Any) -> WorkerSetup:
         run: WorkerInputs = pickle.loads(pickled)  # noqa: S301  # see `calls`
-        view = self._view = ControllerView(self._peer, run.view, self._store)
+        (view := self._view).follow(run.view)
         counterparts["settings"] = run.settings
         inputs.install(view)
         limits.install(run.settings)
@@ -140,10 +140,10 @@ class Session:
         for text in texts:
             self._secrets.add(text)
 
-    def deliver(self, frames: bytes) -> None:
-        """Pass the pool's messages to the worker."""
-        if self._view is not None:
-            self._view.forget()
+    def deliver(self, frames: bytes, *files: Any) -> None:
+        """Pass the pool's messages to the worker. A round comes with `files` for `ControllerView.expect`."""
+        if files:
+            self._view.expect(*files)
         self._writer.submit(self._ours.sendall, frames)
 
     def let_go(self) -> None:
