@@ -29,7 +29,6 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
-_PATIENCE_SECONDS = 4  # for the first worker of a zone to answer
 _MAX_NAMED_HOSTS = 3
 
 
@@ -52,7 +51,7 @@ def open_cluster(
     try:
         server.check()
         zones = _Zones(project, plays)
-        nodes = find_nodes(server, project.warn, zones.hosts, _PATIENCE_SECONDS)
+        nodes = find_nodes(server, project.warn, zones.hosts, 2 * server.interval)
         zones.check_served(server, nodes)
     except BaseException:
         zygote.close()

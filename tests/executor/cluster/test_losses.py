@@ -208,7 +208,18 @@ def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_p
             printed = process.communicate()[0]
         assert process.returncode == 0, printed + (cluster.directory / "far.log").read_text()
         assert logged("demo1") == logged("demo2") == ONCE
-        assert wait_until(lambda: run("adhoc", "demo", "-m", "debug").code == 0)
+
+
+@slow
+@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+def test_an_idle_worker_replaces_all_its_dead_connections(run, broker, tmp_path):
+    with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
+        start_worker(
+            cluster, "far", tmp_path, PYPLAY_EXECUTOR=cluster.url_of("worker").replace(f":{cluster.port}?", f":{port}?")
+        )
+        cluster.wait_for_workers()
+        forget()
+        assert wait_until(lambda: run("adhoc", "demo", "-m", "debug", "--executor", cluster.url).code == 0)
 
 
 @slow

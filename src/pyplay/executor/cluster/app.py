@@ -85,6 +85,7 @@ class _Consumer(Consumer):
 
 
 _server = _checked_server()
+_own_queue = _server.queue(_QUEUE, exchange=Exchange(_QUEUE, auto_delete=True), routing_key=_QUEUE)
 _sessions: Sessions
 
 app = _server.celery(backend=_Results)
@@ -167,14 +168,19 @@ def prepare(sender: Any, **_: Any) -> None:
     except OSError as error:
         sys.exit(f"error: cannot create a directory in {parent}: {error.strerror}; correct PYPLAY_WORKER_FILES")
     sender.pool_cls, sender.consumer_cls = _Threads, _Consumer
-    app.amqp.queues.select_add(_server.queue(_QUEUE, exchange=Exchange(_QUEUE, auto_delete=True), routing_key=_QUEUE))
+    app.amqp.queues.select_add(_own_queue)
 
 
 @signals.worker_ready.connect
-def warm_up(**_: Any) -> None:
-    """Connect for replies now. Far from the broker, that takes longer than a controller waits for the nodes."""
-    with suppress(*SERVER_ERRORS), app.producer_or_acquire() as producer:
-        producer.connection.ensure_connection(max_retries=0).default_channel  # noqa: B018  # opens it
+def stay_ready(sender: Any, **_: Any) -> None:
+    """Keep the connection for replies open. To open one, or to find one dead, takes longer than a controller waits."""
+
+    def use() -> None:
+        with suppress(*SERVER_ERRORS), app.producer_or_acquire() as producer:
+            producer.connection.ensure(producer, lambda: _own_queue(producer.channel).queue_declare(), max_retries=1)()
+
+    use()
+    sender.timer.call_repeatedly(_server.interval, lambda: _sessions.runs or use())
 
 
 @signals.worker_ready.connect
