@@ -21,7 +21,7 @@ from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded,
 from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.shipping.payload import job_parts
-from pyplay.shipping.quota import cost_of
+from pyplay.shipping.quota import cost_of_copies
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
@@ -39,6 +39,7 @@ PIECE = 1 << 17
 MAX_UNACKNOWLEDGED = 16  # chunks of file content that may be in transit for one call
 EXTRA_BLOB_REQUESTS = 16  # a call may make two requests per blob, plus this many
 MAX_ATTACHED_BLOB = 1 << 16
+BLOB_CREDIT = 8  # blobs are attached until this many calls in a row have not needed theirs
 MAX_OUTPUT = 1 << 28
 MIN_FRAME_COST = 64  # an output frame counts as at least this many bytes, since storing it takes memory
 MANY_FRAMES = 500  # in one read; only a flood has more
@@ -170,7 +171,7 @@ class RunnerSession:
         self._sent: set[str] = set()
         self._unanswered_pings = 0
         self._discarded_bytes = 0  # received for calls that were cancelled or have failed
-        self._blobs_in_demand = False  # whether the last module that was offered blobs requested one
+        self._blob_credit = 0
         self._splitter = FrameSplitter()
         self._fatal_error: Exception | None = None
         self._interrupted: dict[int, CallStatus] = {}  # the calls that `interrupt` has no answer about yet
@@ -332,12 +333,12 @@ class RunnerSession:
     def _blobs_to_attach(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
         """Return the blobs to send together with the call, before the module requests them.
 
-        Small blobs are attached if the last module that was offered blobs requested one. That way, a run that changes
-        files saves a round trip per file, and a run that changes nothing sends no content.
+        Small blobs are attached if a recent call has needed one. That way, a run that changes files saves a round trip
+        per file, and a run that changes nothing sends no content.
 
         If `everything` is true, all blobs are attached. An async job needs that, because it cannot request blobs later.
         """
-        if not self._blobs_in_demand and not everything:
+        if not self._blob_credit and not everything:
             return {}
         attached: dict[str, bytes] = {}
         for name, blob in blobs.items():
@@ -350,7 +351,7 @@ class RunnerSession:
 
     async def _send_blob(self, number: int, call: _Call, name: str) -> None:
         """Send a requested blob in chunks, no faster than the module reads it."""
-        self._blobs_in_demand = True
+        self._blob_credit = BLOB_CREDIT
         blob = call.blobs.get(name)
         if blob is None:
             call.unacknowledged += 1
@@ -533,7 +534,7 @@ class RunnerSession:
     def _admit(self, call: _Call, frame: Frame) -> bool:
         """Count the output in `frame` against the host's quota. If it does not fit, fail the call."""
         if call.quota is not None:
-            cost = cost_of(frame.body)
+            cost = cost_of_copies(frame.body)
             try:
                 call.quota.take(cost)
             except RunnerError as error:
@@ -557,14 +558,16 @@ class RunnerSession:
             return
         if not self._admit(call, frame):
             return
-        if call.blobs and not call.feeders and not frame.header["used"] and self._blobs_in_demand:
-            self._blobs_in_demand = False
+        if call.blobs:
+            was_needed = call.blob_requests or frame.header["used"]
+            self._blob_credit = BLOB_CREDIT if was_needed else max(0, self._blob_credit - 1)
         out = frame.header["out"]
         call.out.append(frame.body[:out])
         call.err.append(frame.body[out:])
         call.status.result = CallResult(
             frame.header["rc"], b"".join(call.out), b"".join(call.err), call.status.received
         )
+        call.out, call.err = [], []
         call.answer.set_result(call.status.result)
 
     def _abandon(self, error: Exception) -> None:

@@ -19,6 +19,7 @@ from pyplay.connection.become.start import END_PREFIX, NotStarted, start_program
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.connection.shells import exports, run_input_until
 from pyplay.diagnostics.errors import PyplayError, RunnerError
+from pyplay.shipping.quota import COPIES, Quota
 from pyplay.shipping.session import MAX_OUTPUT
 from pyplay.startup.dataclass import dataclass
 
@@ -111,15 +112,15 @@ class RunningCommand:
     marker: str
     filters_errors: bool
 
-    async def finish(self, live: LiveOutput | None) -> Completed:
+    async def finish(self, live: LiveOutput | None, quota: Quota) -> Completed:
         """Return the command's status and output once it has ended. Cancelling this hangs up on the command."""
         process, first_errors = self.started.process, f"{_STDERR_PREFIX}{self.marker}\n"
         if live and self.filters_errors:
             live.stderr.start_after(first_errors.strip())
-        errors = asyncio.ensure_future(self._read(process.read_error, self.started.errors, live and live.stderr))
+        errors = asyncio.ensure_future(self._read(process.read_error, self.started.errors, live and live.stderr, quota))
         try:
             process.write_eof()
-            reading = asyncio.ensure_future(self._read(process.read, self.started.rest, live and live.stdout))
+            reading = asyncio.ensure_future(self._read(process.read, self.started.rest, live and live.stdout, quota))
             try:
                 await asyncio.wait((reading, errors), return_when=asyncio.FIRST_COMPLETED)
                 if errors.done():
@@ -143,11 +144,11 @@ class RunningCommand:
         return Completed(status, out, after if separator else before)
 
     async def _read(
-        self, read: Callable[[int], Awaitable[bytes]], data: bytes, lines: LineStream | None
+        self, read: Callable[[int], Awaitable[bytes]], data: bytes, lines: LineStream | None, quota: Quota
     ) -> tuple[bytes, int | None]:
         """Read a stream up to the outer shell's report, and return the text and the status. Feed the text to `lines`.
 
-        The status is None if the stream ends first. Raises RunnerError if it exceeds the limit on module output.
+        The status is None if the stream ends first. Raises RunnerError if it exceeds a limit on output.
         """
         start = f"{END_PREFIX}{self.marker}:".encode()
         report, longest = re.compile(start + rb"(\d{1,3}):"), len(start) + 4
@@ -157,6 +158,7 @@ class RunningCommand:
             text += data
             if len(text) > MAX_OUTPUT:
                 raise RunnerError(f"the command wrote more than {MAX_OUTPUT} bytes")
+            quota.check(COPIES * len(text))
             match = report.search(text, searched)
             if match:
                 status, text = int(match[1]), text[: match.start()]

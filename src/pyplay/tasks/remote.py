@@ -23,7 +23,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.no_log import logins_in, texts_in
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
-from pyplay.shipping.quota import cost_of
+from pyplay.shipping.quota import cost_of_copies, cost_of_width
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import add_deprecators, limit_facts
 from pyplay.source.blocking import without_blocking
@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.quota import Quota
     from pyplay.shipping.search import ModuleFile
     from pyplay.source.shapes import JsonObject, ModuleOptions, Result
     from pyplay.tasks.background import Background
@@ -191,7 +192,7 @@ class TaskRemote:
             job=job,
             terms=terms,
             terminal=destination.start.use_tty and not destination.start.pipelining,
-            quota=self._context.quota_of(self._request.owner),
+            quota=self.quota,
         )
         self._access.before_call()
         self._request.sent.append(call.status)
@@ -204,6 +205,7 @@ class TaskRemote:
                 answer = await gate.call(runner, call)
         except RunnerEnded as error:
             raise await self._diagnose_ended_runner(error, destination) from error
+        call.status.result = None  # only an interrupt needs it, and the status outlives the call
         result = await self._parse(answer)
         if is_list(texts := result.pop("_secrets", None)):  # from `ansible.module_utils.secrets`
             for text in texts[:_MAX_MODULE_SECRETS]:
@@ -270,10 +272,14 @@ class TaskRemote:
 
     async def accept(self, answer: CallResult) -> Result:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
-        self._context.quota_of(self._request.owner).take(cost_of(answer.stdout) + cost_of(answer.stderr))
+        self._count(cost_of_copies, answer.stdout, answer.stderr)
         return await self._parse(answer)
 
+    def _count(self, cost: Callable[[bytes], int], *outputs: bytes) -> None:
+        self.quota.take(sum(map(cost, outputs)))
+
     async def _parse(self, answer: CallResult) -> Result:
+        self._count(cost_of_width, answer.stdout)
         if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
             return await self._context.evaluator.in_thread(parse_result, answer)
         return parse_result(answer)
@@ -299,6 +305,11 @@ class TaskRemote:
     def request(self) -> RemoteRequest:
         """The request that this remote was created for."""
         return self._request
+
+    @property
+    def quota(self) -> Quota:
+        """What the task's host may still take of the controller's memory."""
+        return self._context.quota_of(self._request.owner)
 
     @property
     def destination(self) -> Destination:
@@ -409,7 +420,7 @@ class TaskRemote:
             return self._raw_result(*started, destination)
         with live or nullcontext():
             done = await self._access.calls.command(
-                self._request.owner, self._request.task.id, asyncio.ensure_future(started.finish(live))
+                self._request.owner, self._request.task.id, asyncio.ensure_future(started.finish(live, self.quota))
             )
         return self._raw_result(*done, destination)
 
@@ -419,6 +430,7 @@ class TaskRemote:
         return start.remote_tmp, *start.system_tmpdirs
 
     def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> Result:
+        self._count(lambda output: cost_of_copies(output) + cost_of_width(output), out, errors)
         result: Result = {
             "rc": status,
             "stdout": out.decode("utf-8", "backslashreplace"),
@@ -426,7 +438,6 @@ class TaskRemote:
         }
         if has_too_many_lines(result):
             raise RunnerError(f"the command wrote more than {MAX_VALUES} lines")
-        self._context.quota_of(self._request.owner).take(cost_of(out) + cost_of(errors))
         _add_hint(result, destination)
         return result
 

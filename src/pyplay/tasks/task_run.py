@@ -187,6 +187,7 @@ class TaskRun:
         self._hooks = hooks
         TASK_STATE.set({})
         self.context.items_begun[self.host, self.task.id] = self._count_begun
+        used_before = (quota := self.context.quota_of(self.host)).used
         try:
             self._register = self._rendered_name(self.task.register)
             result = await self._run()
@@ -197,6 +198,8 @@ class TaskRun:
         finally:
             del self.context.items_begun[self.host, self.task.id]
         finished = await self.finish(result)
+        if not (self.task.register or finished.store or finished.failed):  # at most a reporter keeps the result
+            quota.drop_copies(used_before)
         self._hooks = _NO_HOOKS  # they refer to this object, and the cycle would wait for the garbage collector
         return finished
 

@@ -54,8 +54,8 @@ class _Job:
 
     def computation(self) -> Rendering | None:
         """Return the job's rendering if it is computing right now, and None if it is waiting or doing other work."""
-        frames = sys._current_frames()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # documented
-        rendering = rendering_at(frames.get(self.thread))
+        # All frames include this one. In a variable, they would form a cycle that keeps all their values alive.
+        rendering = rendering_at(sys._current_frames().get(self.thread))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # documented
         return rendering if rendering is not None and rendering.is_computing else None
 
     def stop(self) -> None:

@@ -201,6 +201,17 @@ def test_the_setting_switches_it_off(tmp_path: Path, setting: str, ahead: int) -
     assert len([place for place in places if place and place.follows is not None]) == ahead
 
 
+def test_content_goes_with_the_calls_once_a_file_has_needed_it(tmp_path: Path) -> None:
+    for number in range(1, 40, 2):
+        (tmp_path / str(number)).write_text("text")
+    bench = Bench(str(tmp_path), {"ansible_connection": "ssh"}, connector=SharedDiskConnector)
+    task = f"{{ansible.builtin.copy: {{content: text, dest: '{tmp_path}/{{{{ item }}}}'}}, loop: {list(range(40))}}}"
+    with calls_of(RunnerSession._send_blob) as requests:  # each costs a round trip
+        found = bench.run(task)
+    assert [item["changed"] for item in found.result["results"]] == [True, False] * 20
+    assert len(requests) == 1
+
+
 def test_items_after_one_that_ended_the_runner_run_in_a_new_one(tmp_path: Path) -> None:
     kill = "kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"
     line = f"echo {{{{ item }}}} >> {tmp_path}/log; {{{{ '{kill}' if item == 1 else 'true' }}}}"
