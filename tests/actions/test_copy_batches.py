@@ -4,8 +4,10 @@ import os
 import shutil
 
 import pytest
+from profiled import calls_of
 
 from pyplay.actions import copy, copy_batches
+from pyplay.tasks.remote import TaskRemote
 
 
 @pytest.fixture
@@ -69,13 +71,7 @@ def test_batches_do_what_single_calls_do(bench, tree, monkeypatch, options, keyw
     assert outcomes[0][0][0]["failed" if blocked or "wrong" in options else "changed"]
 
 
-def test_plain_files_need_no_call_of_their_own(bench, tree, monkeypatch):
-    single, put_content = [], copy.put_content
-
-    def counted(call, args, *rest, **options):
-        single.append(args["dest"].rpartition("/")[2])
-        return put_content(call, args, *rest, **options)
-
-    monkeypatch.setattr(copy, "put_content", counted)
-    assert bench.run(f"copy: {{src: {tree}/, dest: {tree.with_name('there')}}}").changed
-    assert single == ["large", "é $HOME_NOT"]
+def test_plain_files_need_no_call_of_their_own(bench, tree):
+    with calls_of(TaskRemote.module, lambda arguments: arguments["args"]) as calls:
+        assert bench.run(f"copy: {{src: {tree}/, dest: {tree.with_name('there')}}}").changed
+    assert [args["dest"].rpartition("/")[2] for args in calls if "checksum" in args] == ["large", "é $HOME_NOT"]

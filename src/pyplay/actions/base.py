@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Awaitable, Callable, Mapping, Sequence
 
     from pyplay.config.settings import Settings
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
@@ -161,7 +161,14 @@ class Remote(Protocol):
 
 
 class ObservedRemote:
-    """Marks a `Remote` whose calls are planned, recorded or guarded. An action must make one call for each resource."""
+    """Marks a `Remote` whose calls are planned or recorded. An action must make one call for each resource."""
+
+    async def prefetch(self, name: str, calls: Sequence[ModuleOptions]) -> None:
+        """Ask the host at once about many `calls` of the module `name`, whose check mode must be exact.
+
+        Those that would change nothing then need no round trip, and their result is just `changed: false`. The calls
+        must not affect each other, and must be made with these very objects as their arguments.
+        """
 
 
 @dataclass(slots=True, kw_only=True)

@@ -6,17 +6,18 @@ import asyncio
 import json
 import os
 from functools import partial
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, ObservedRemote
-from pyplay.actions.copy_batches import Batches, LocalPath
+from pyplay.actions.copy_batches import Batches, LocalPath, batches_of, contents_of
 from pyplay.actions.files import Content, preserved_mode, read_content, search, with_mode
 from pyplay.actions.options import boolean, text
 from pyplay.source import inputs
 from pyplay.source.blocking import require_thread
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
@@ -44,6 +45,7 @@ OPTIONS = {
 }
 
 _Directory = tuple[str, tuple[str, ...]]  # the arguments of `_walk_directory`
+_FileCall = tuple[dict[str, Any], Content]  # the arguments of the module, and what it may request
 _MAX_CONCURRENT_COPIES = 8
 _MANY_FILES = 4  # from this number on, files are sent in batches
 _CONTROLLER_OPTIONS = ("content", "decrypt", "local_follow")  # not passed to the module
@@ -112,6 +114,10 @@ async def put_content(call: ActionCall, args: dict[str, Any], content: Content, 
 
     `name` is the file name to use if `dest` is a directory. `source` is the source's name in the result and the diff.
     """
+    return await _send(call, _module_args(call, args, content, name=name, source=source), content)
+
+
+def _module_args(call: ActionCall, args: dict[str, Any], content: Content, *, name: str, source: str) -> dict[str, Any]:
     limit = call.settings.max_diff_size or None
     module_args = {**args, "checksum": content.checksum, "_size": content.size, "_diff_limit": limit}
     if (expected := text(args, "checksum")) and expected != content.checksum:
@@ -120,6 +126,10 @@ async def put_content(call: ActionCall, args: dict[str, Any], content: Content, 
         module_args["_name"] = name
     if source:
         module_args.update(src=source, _source=source)
+    return module_args
+
+
+async def _send(call: ActionCall, module_args: dict[str, Any], content: Content) -> Result:
     result = await call.remote.module("copy", module_args, blobs={"src": content.source})
     result.setdefault("diff", [])  # as in ansible-core, the key is present even without --diff
     if result.get("failed"):
@@ -151,11 +161,13 @@ class _TreeCopy:
         await self._call.render(self._walk)
         if len(self._directories) == 1 and not (self._files or self._links):
             self._directories.clear()  # as in ansible-core, an empty directory is not copied
-        if len(self._files) >= _MANY_FILES and not isinstance(self._call.remote, ObservedRemote):
-            directories, files = await self._copy_in_batches()
-        else:
+        if len(self._files) < _MANY_FILES:
             directories = [await self._make_directory(entry) for entry in self._directories]
             files = await asyncio.gather(*map(self._copy_file, self._files))
+        elif isinstance(self._call.remote, ObservedRemote):
+            directories, files = await self._copy_observed(self._call.remote)
+        else:
+            directories, files = await self._copy_in_batches()
         links = await asyncio.gather(*map(self._copy_link, self._links))
         results = [*directories, *files, *links]
         failed = next((result for result in results if result.get("failed")), None)
@@ -189,6 +201,36 @@ class _TreeCopy:
         if all(known):
             return directories, [result for result in known if result]
         return directories, await asyncio.gather(*map(file_result, self._files, known))
+
+    async def _copy_observed(self, remote: ObservedRemote) -> tuple[list[Result], list[Result]]:
+        """Like `_copy_in_batches`, with a call for each entry. Only those that change something go to the host."""
+        call, directories = self._call, [await self._make_directory(self._directories[0])]
+        is_new = directories[0].get("changed")  # then little is there yet
+        for batch in batches_of(self._directories[1:]):
+            calls = list(map(self._directory_args, batch))
+            await remote.prefetch("file", () if is_new else calls)
+            directories += [await self._send_directory(args) for args in calls]
+        files: dict[int, Result] = {}
+
+        async def prefetch(entries: Sequence[LocalPath]) -> list[_FileCall]:
+            calls = await call.render(self._file_calls, entries)
+            await remote.prefetch("copy", () if is_new else [args for args, _ in calls])
+            return calls
+
+        async def send(calls: Iterator[tuple[int, _FileCall]]) -> None:
+            for number, (args, content) in calls:
+                files[number] = await _send(call, args, content)
+
+        coming = [asyncio.create_task(prefetch(next(batches := batches_of(self._files))))]
+        try:
+            while coming:  # the host answers for the next batch while this one is dealt with
+                numbered = enumerate(await coming.pop(), len(files))
+                coming += [asyncio.create_task(prefetch(entries)) for entries in islice(batches, 1)]
+                await asyncio.gather(*(send(numbered) for _ in range(_MAX_CONCURRENT_COPIES)))
+        finally:
+            for task in coming:
+                task.cancel()
+        return directories, [files[number] for number in range(len(files))]
 
     def _leaf_results(self, results: list[Result]) -> list[Result]:
         """Return the results of the directories that have no subdirectories. The root is left out."""
@@ -254,15 +296,19 @@ class _TreeCopy:
         return os.path.join(self._root, entry.relative_path) if entry.relative_path else self._root.rstrip("/") or "/"  # noqa: PTH118  # text for another host
 
     async def _make_directory(self, entry: LocalPath) -> Result:
+        return await self._send_directory(self._directory_args(entry))
+
+    async def _send_directory(self, args: dict[str, Any]) -> Result:
+        result = await self._call.remote.module("file", args)
+        return {key: value for key, value in result.items() if key != "diff"}
+
+    def _directory_args(self, entry: LocalPath) -> dict[str, Any]:
         args = self._attributes()
         if (mode := self._directory_mode(entry)) is not None:
             args["mode"] = mode
         if entry.relative_path in self._parents and args.keys() - {"follow", "unsafe_writes"}:
             args["_if_new"] = True  # as in ansible-core, which makes such a directory only on the way to a file
-        result = await self._call.remote.module(
-            "file", {**args, "path": self._remote_path(entry), "state": "directory"}
-        )
-        return {key: value for key, value in result.items() if key != "diff"}
+        return {**args, "path": self._remote_path(entry), "state": "directory"}
 
     def _directory_mode(self, entry: LocalPath) -> Any:
         mode = self._call.args.get("directory_mode")
@@ -274,9 +320,15 @@ class _TreeCopy:
 
     async def _copy_file(self, entry: LocalPath) -> Result:
         async with self._limit:
-            content = await self._call.render(partial(read_content, self._call, entry.path, decrypt=self._decrypt))
-            args = with_mode({**self._file_args(), "dest": self._remote_path(entry)}, entry.path)
-            return await put_content(self._call, args, content, name="", source=entry.path)
+            ((args, content),) = await self._call.render(self._file_calls, [entry])
+            return await _send(self._call, args, content)
+
+    def _file_calls(self, entries: Sequence[LocalPath]) -> list[_FileCall]:
+        common, calls = self._file_args(), list[_FileCall]()
+        for entry, content in zip(entries, contents_of(self._call, entries, decrypt=self._decrypt), strict=True):
+            args = with_mode({**common, "dest": self._remote_path(entry)}, entry.path)
+            calls.append((_module_args(self._call, args, content, name="", source=entry.path), content))
+        return calls
 
     async def _copy_link(self, entry: LocalPath) -> Result:
         async with self._limit:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.actions.files import preserved_mode, read_bytes, read_content
+from pyplay.actions.files import Content, preserved_mode, read_bytes, read_content
 from pyplay.source import limits
 from pyplay.source.blocking import require_thread
 
@@ -55,13 +55,13 @@ class Batches:
     async def check_directories(self, directories: Sequence[LocalPath], mode: Callable[[LocalPath], Any]) -> Results:
         """Return a result for each directory that needs no change."""
         states = ""
-        for batch in _batches(directories):
+        for batch in batches_of(directories):
             states += await self._send([_Entry(each.relative_path, None, 0, mode(each)) for each in batch])
         return [_RESULTS.get(state) for state in states]
 
     async def copy_files(self, files: Sequence[LocalPath]) -> Results:
         """Copy `files`, and return their results in order. Raises ActionFailed if one cannot be read."""
-        tasks = [asyncio.create_task(self._copy(batch)) for batch in _batches(files)]
+        tasks = [asyncio.create_task(self._copy(batch)) for batch in batches_of(files)]
         try:
             return [_RESULTS.get(state) for states in await asyncio.gather(*tasks) for state in states]
         finally:
@@ -80,15 +80,11 @@ class Batches:
             return states
 
     def _describe(self, files: Sequence[LocalPath]) -> list[_Entry]:
-        mode, entries, total = self._args.get("mode"), list[_Entry](), 0
-        for path, relative_path in files:
-            content = read_content(self._call, path, decrypt=self._decrypt)
-            file_mode = preserved_mode(path) if mode == "preserve" else mode
-            entries.append(_Entry(relative_path, content.checksum, content.size, file_mode))
-            total += content.size
-            if total > _BATCH_BYTES:
-                require_thread()  # so much would block the event loop
-        return entries
+        mode, contents = self._args.get("mode"), contents_of(self._call, files, decrypt=self._decrypt)
+        return [
+            _Entry(name, content.checksum, content.size, preserved_mode(path) if mode == "preserve" else mode)
+            for (path, name), content in zip(files, contents, strict=True)
+        ]
 
     def _read(self, files: Sequence[LocalPath]) -> list[bytes]:
         return [read_bytes(self._call, path, decrypt=self._decrypt) for path, _ in files]
@@ -101,7 +97,18 @@ class Batches:
         return states if isinstance(states, str) and len(states) == len(entries) else _LEFT * len(entries)
 
 
-def _batches(entries: Sequence[LocalPath]) -> Iterator[Sequence[LocalPath]]:
+def contents_of(call: ActionCall, files: Sequence[LocalPath], *, decrypt: bool) -> Iterator[Content]:
+    """Yield the content of each of `files`. Call it through `call.render`. Raises ActionFailed."""
+    total = 0
+    for file in files:
+        yield (content := read_content(call, file.path, decrypt=decrypt))
+        total += content.size
+        if total > _BATCH_BYTES:
+            require_thread()  # so much would block the event loop
+
+
+def batches_of(entries: Sequence[LocalPath]) -> Iterator[Sequence[LocalPath]]:
+    """Split `entries` into as many as one call deals with."""
     return (entries[start : start + BATCH_ENTRIES] for start in range(0, len(entries), BATCH_ENTRIES))
 
 

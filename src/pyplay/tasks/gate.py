@@ -23,6 +23,9 @@ class Gate:
     def before_call(self, module: BuiltModule, destination: Destination, args: ModuleOptions) -> None:
         """Inspect a call before any connection is made for it."""
 
+    async def hold(self) -> None:
+        """Wait until a call that is ready may be sent."""
+
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
         """Send a call, and return its answer when the task may continue. Errors of `RunnerClient.run` propagate."""
         return await runner.run(call)

@@ -490,7 +490,7 @@ class ItemRun:
             delegate=self.outcome.delegate,
             args=await self._render_arguments(templar),
             templar=templar,
-            remote=intercepted(remote, *self._parts.around_call),
+            remote=intercepted(remote, *self._parts.around_call, find_unchanged=self._parts.find_unchanged),
             check_mode=check_mode,
             diff=diff,
             verbosity=context.options.verbosity,

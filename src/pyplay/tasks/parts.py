@@ -32,6 +32,10 @@ RunAttempts: TypeAlias = "Callable[[int], Awaitable[Result]]"
 RunAction: TypeAlias = "Callable[[ActionCall], Awaitable[Result]]"
 SendCall: TypeAlias = "Callable[[RemoteCall], Awaitable[Result]]"
 CallMiddleware: TypeAlias = "Callable[[SendCall, RemoteCall], Awaitable[Result]]"
+FindUnchanged: TypeAlias = "Callable[[TaskRemote, str, Sequence[ModuleOptions]], Awaitable[Mapping[int, object]]]"
+
+PREFETCHED = "prefetched"
+"""The option of a call that holds what `ItemParts.find_unchanged` has found for it."""
 
 
 class Conditions:
@@ -92,6 +96,7 @@ class ItemParts:
         action_options: Gets the options that the task asks for, before each attempt, and returns those to use.
         around_action: Around the action, once its arguments are rendered. It includes the wait for an async job.
         around_call: Around each module call of the action.
+        find_unchanged: Implements `ObservedRemote.prefetch`. It returns its findings by the id of a call's arguments.
     """
 
     conditions: Conditions = KNOWN
@@ -100,6 +105,7 @@ class ItemParts:
     action_options: Callable[[Templar, ActionOptions], ActionOptions] | None = None
     around_action: Sequence[Callable[[RunAction, ActionCall], Awaitable[Result]]] = ()
     around_call: Sequence[CallMiddleware] = ()
+    find_unchanged: FindUnchanged | None = None
 
 
 NO_PARTS = ItemParts()
@@ -112,8 +118,8 @@ def chain(middleware: Sequence[Callable[Concatenate[Callable[P, T], P], T]], las
     return last
 
 
-class InterceptedRemote(ObservedRemote):
-    """A proxy for the remote `plain`, whose module calls go through middleware. `intercepted` creates it."""
+class InterceptedRemote:
+    """A proxy for the remote `plain`, whose module calls go through middleware."""
 
     def __init__(self, plain: Remote, middleware: Sequence[CallMiddleware]) -> None:
         self.plain, self._send = cast("TaskRemote", plain), chain(middleware, RemoteCall.send)
@@ -126,6 +132,22 @@ class InterceptedRemote(ObservedRemote):
         return getattr(self.plain, name)
 
 
-def intercepted(remote: Remote, *middleware: CallMiddleware) -> Remote:
-    """Return `remote`, with its module calls going through `middleware`."""
-    return cast("Remote", InterceptedRemote(remote, middleware)) if middleware else remote
+class _Observed(InterceptedRemote, ObservedRemote):
+    def __init__(self, plain: Remote, middleware: Sequence[CallMiddleware], find: FindUnchanged | None) -> None:
+        super().__init__(plain, middleware)
+        self._find, self._found = find, dict[int, object]()
+
+    async def prefetch(self, name: str, calls: Sequence[ModuleOptions]) -> None:
+        if self._find is not None and calls:
+            found = await self._find(self.plain, name, calls)
+            self._found.update(found)
+
+    def module(self, name: str, args: ModuleOptions, **options: Any) -> Awaitable[Result]:
+        if id(args) in self._found:
+            options[PREFETCHED] = self._found.pop(id(args))
+        return self._send(RemoteCall(self.plain, name, args, options))
+
+
+def intercepted(remote: Remote, *middleware: CallMiddleware, find_unchanged: FindUnchanged | None = None) -> Remote:
+    """Return `remote` as an `ObservedRemote`, with its module calls going through `middleware`."""
+    return cast("Remote", _Observed(remote, middleware, find_unchanged)) if middleware else remote

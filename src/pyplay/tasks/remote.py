@@ -194,6 +194,7 @@ class TaskRemote:
             terminal=destination.start.use_tty and not destination.start.pipelining,
             quota=self.quota,
         )
+        await gate.hold()
         self._access.before_call()
         self._request.sent.append(call.status)
         try:

@@ -19,6 +19,7 @@ from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Key
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
+from pyplay.tasks.lookahead.items import WINDOW
 
 INVENTORY = "-i", "fleet/inventory.ini"
 
@@ -76,6 +77,46 @@ def test_an_apply_that_is_cut_short_owns_only_what_it_sent(pyplay, how):
             path.mkdir()
         assert pyplay("destroy", *INVENTORY, "site.yml", "--auto-approve").code == 0
         assert [path.name for path in (root / "made", *unsent) if not path.exists()] == ["made"]
+
+    on_a_host(pyplay, check)
+
+
+def files(root, count):
+    return {"copy": {"dest": f"{root}/f{{{{ item }}}}", "content": "new {{ item }}"}, "loop": list(range(count))}
+
+
+def test_a_host_that_differs_starts_none_of_the_items_that_were_sent_ahead(pyplay):
+    root = pyplay.root
+    tasks = [{"shell": f"echo other > '{root}/f45'", "changed_when": False}, files(root, 60)]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "e1", "gather_facts": False, "tasks": tasks}])})
+    applied = []
+    on_a_host(pyplay, lambda: applied.append(pyplay("apply", *INVENTORY, "site.yml", "--auto-approve")))
+    assert (applied[0].code, open_intents(pyplay)) == (6, set()), applied
+    assert {path.name for path in root.glob("f[0-9]*")} == {f"f{number}" for number in range(46)}
+    with closing(ledger_at(root / ".pyplay/ledger.db")) as ledger:
+        assert {key.identity for key in ledger.entries("e1")} == {f"{root}/f{number}" for number in range(45)}
+        assert ledger.serial() < 30  # the items share their writes
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT], ids=str)
+def test_an_apply_that_is_cut_short_in_a_loop_owns_the_files_that_it_made(pyplay, how):
+    root = pyplay.root
+    pyplay.write({"site.yml": json.dumps([{"hosts": "e1", "gather_facts": False, "tasks": [files(root, 200)]}])})
+
+    def check():
+        argv = [sys.executable, "-m", "pyplay", "apply", *INVENTORY, "site.yml", "--auto-approve"]
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+        with subprocess.Popen(argv, cwd=root, env=pyplay.environ, start_new_session=True, **streams) as apply:
+            assert wait_until((root / "f20").exists)
+            os.killpg(apply.pid, how)
+        announced = open_intents(pyplay)
+        assert pyplay("plan", *INVENTORY, "site.yml").code == 0
+        made = {path.name for path in root.glob("f[0-9]*")}
+        assert len(announced - made) <= (1 if how == signal.SIGINT else WINDOW)
+        with closing(ledger_at(root / ".pyplay/ledger.db")) as ledger:
+            owned = {key.identity for key, entry in ledger.entries("e1").items() if entry.ownership == "owned"}
+        assert (owned, open_intents(pyplay)) == ({f"{root}/{name}" for name in made}, set())
 
     on_a_host(pyplay, check)
 

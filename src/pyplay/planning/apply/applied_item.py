@@ -10,6 +10,7 @@ A step that is not settled is checked less strictly.
 
 from __future__ import annotations
 
+from functools import partial
 from itertools import islice, takewhile
 from typing import TYPE_CHECKING, Any, cast
 
@@ -17,6 +18,7 @@ from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.ledger.resources.model import text_digest
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import changed_commands, configures_device
 from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
@@ -28,13 +30,13 @@ from pyplay.planning.model.values import differences, to_stored
 from pyplay.planning.record import announcing, traits
 from pyplay.planning.record.claiming import may_manage
 from pyplay.planning.record.direct_mode import DirectAccess
-from pyplay.planning.record.examine import Finding, Terms, examine
+from pyplay.planning.record.examine import Finding, Terms, examine, find_unchanged
 from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.item_run import HaltError, ItemOutcome
-from pyplay.tasks.lookahead.guard import refuse_ahead
+from pyplay.tasks.lookahead.guard import is_ahead, refuse_ahead
 from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, RunAction, RunAttempts, SendCall
 from pyplay.variables.versions import ABSENT, VERSIONS
 
@@ -47,9 +49,11 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.approvals import Approvals
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.lookahead.pipelines import CallPosition
     from pyplay.tasks.task_run import TaskRun
 
 _CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for the disk
+_NO_CONTENT = text_digest("")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -114,7 +118,8 @@ class AppliedItem:
         self._last_planned_call: Call | None = None
         self._planned_step: Step | None = None
         self._settled = True
-        self._attempted = self._confirmed = False
+        self._attempted = False
+        self._confirmed: bool | None = None  # whether the ledger has the step; None until a call has gone as planned
         self._halt: HaltError | None = None
 
     async def run(self) -> ItemOutcome:
@@ -124,6 +129,7 @@ class AppliedItem:
             action_options=self._recorder.note_options,
             around_action=(self._mark_renewed, self._act) if self._rules else (self._act,),
             around_call=(self._call,),
+            find_unchanged=find_unchanged,
         )
         parts = self._rules.around(parts) if self._rules else parts
         ended = await self._recorder.run(self._recorder.following_ids(parts), self._steps)
@@ -200,6 +206,7 @@ class AppliedItem:
 
         Raises HaltError or ActionRefused if they cannot be removed.
         """
+        refuse_ahead()
         rules = self._rules
         if rules is None or (removed := await _begin_replacement(self._recorder, rules, step)) is None:
             return step
@@ -266,21 +273,29 @@ class AppliedItem:
 
     async def _announce_planned(self, call: RemoteCall, planned: Call) -> None:
         """Write the intents of a call that is planned to change something, once it is certain to be sent."""
-        step, ledger_view, claimant = self._planned_step, self._recorder.ledger_view, self._recorder.claimant
+        step, ledger_view = self._planned_step, self._recorder.ledger_view
         if step is None or step.verdict is not Verdict.CHANGE or ledger_view is None:
             return
         if not any(resource.changes for resource in planned.resources):
             return
+        host, key = str.__str__(self._item.host), self._recorder.claimant.key()
+
+        def announce(*calls: Call) -> Awaitable[None]:
+            binding = ledger_view.planned_binding(step.scope or host)
+            bound = tuple(replace(each, binding=binding) for each in calls)
+            return announcing.announce(
+                ledger_view, host, replace(step, address=self._item.task.address, key=key, calls=bound)
+            )
+
+        if is_ahead() and _only_writes_content(planned):
+            cast("CallPosition", self._item.gate).preparation = partial(announce, planned)
+            return
         refuse_ahead()  # after a crash, nobody could tell whether the host had got as far as this call
         await call.remote.start_runner()
         if id(planned) not in self._announced:
-            host = str.__str__(self._item.host)
-            binding = ledger_view.planned_binding(step.scope or host)
             following = (each for each in self._planned_calls.values() if id(each) not in self._announced)
             calls = [planned, *islice(following, _CALLS_PER_WRITE - 1)]
-            bound = tuple(replace(each, binding=binding) for each in calls)
-            step = replace(step, address=self._item.task.address, key=claimant.key(), calls=bound)
-            self._announced |= dict.fromkeys(map(id, calls), announcing.announce(ledger_view, host, step))
+            self._announced |= dict.fromkeys(map(id, calls), announce(*calls))
         await self._announced[id(planned)]
 
     async def _announce_unplanned(self, call: RemoteCall) -> None:
@@ -302,13 +317,12 @@ class AppliedItem:
         """Make a call and record it, unless it went as planned and the ledger already has its step."""
         finding = await self._recorder.send(call, self._examine)
         step, ledger_view, claimant = self._planned_step, self._recorder.ledger_view, self._recorder.claimant
-        if step and ledger_view and finding.is_as_approved:
+        if step and ledger_view and finding.is_as_approved and self._confirmed is None:
             actual = self._item.task.address, claimant.key(), claimant.route, claimant.machine
             same = (step.address, step.key, step.route, step.scope or self._item.host) == actual
             self._confirmed = same and ledger_view.is_recorded(str.__str__(self._item.host), step)
-            if self._confirmed:
-                return finding.result
-        self._recorder.record(call, finding)
+        if not (finding.is_as_approved and self._confirmed):
+            self._recorder.record(call, finding)
         return finding.result
 
     async def _examine(self, call: RemoteCall) -> Finding:
@@ -371,11 +385,10 @@ class AppliedItem:
     def _is_expected_unchanged(self, planned: Call, args: ModuleOptions) -> bool:
         """Whether the host may just confirm the plan for this call, instead of listing its resources.
 
-        That requires a settled step that changes nothing and has only this call. The call must have exactly the planned
-        arguments.
+        That requires a settled step that changes nothing. The call must have exactly the planned arguments.
         """
         step, task = self._planned_step, self._item.task
-        if step is None or step.verdict is not Verdict.NONE or not step.settled or len(step.calls) != 1:
+        if step is None or step.verdict is not Verdict.NONE or not step.settled:
             return False
         if task.async_seconds or task.lifecycle or step.lifecycle or self._recorder.is_check_mode:
             return False
@@ -392,6 +405,19 @@ class AppliedItem:
         return lines + (
             self._checks.causes() if not self._settled or has_same_state(planned, finding.resources) else []
         )
+
+
+def _only_writes_content(planned: Call) -> bool:
+    """Whether the call only gives files a known, new content, which shows after a crash that it was made.
+
+    A validator may take any time, and the calls behind it would meanwhile have intents.
+    """
+    changes = (each for each in planned.resources if each.changes)
+    return not planned.args.get("validate") and all(
+        each.id.kind == "path"
+        and (each.after or {}).get("content") not in (None, _NO_CONTENT, (each.before or {}).get("content"))
+        for each in changes
+    )
 
 
 def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:

@@ -18,6 +18,7 @@ from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.with_ledger import record_apply
+from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan
 from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
@@ -76,6 +77,7 @@ def apply_plan(
         pending = PendingNotifications(applier, plan.owed, save)
         if recording is not None:
             recording.recorder.before_closing = pending.write
+            recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
         try:
             try:
                 code = run_playbooks(
@@ -109,6 +111,11 @@ def apply_plan(
                 project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
             )
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
+
+
+def _items_from(project: Project, plan: Approvals, host: str, task_id: int, position: int) -> list[tuple[str, str]]:
+    address = project.loader.tasks[task_id].address
+    return [(address, key) for key in plan.keys_from(host, address, position)]
 
 
 def _write_summary(project: Project, console: Console, applier: Applier, code: int) -> None:

@@ -6,12 +6,12 @@ The ledger, and the code that reads it, are loaded only when a call may remove s
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from pyplay.planning.lifecycle.plain_mode import PlainMode
 from pyplay.planning.record.claiming import may_destroy, may_manage
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
+from pyplay.tasks.parts import InterceptedRemote, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ class GuardMode(RunMode):
                 await self._guard_of(context).check(request, call)
             return await proceed(call)
 
-        return intercepted(context.remote(request), guard)
+        return cast("Remote", InterceptedRemote(context.remote(request), [guard]))
 
     def _guard_of(self, context: TaskContext) -> LedgerGuard:
         from pyplay.planning.lifecycle.ledger_guard import LedgerGuard  # noqa: PLC0415  # see the docstring

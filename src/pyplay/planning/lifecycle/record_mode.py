@@ -21,22 +21,23 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.lookahead.pipelines import CallPosition
-from pyplay.tasks.parts import ItemParts, RemoteCall, SendCall
+from pyplay.tasks.parts import PREFETCHED, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
 
 with late_modules("pyplay.planning.record.examine", "pyplay.planning.record.recording"):
     from pyplay.planning.record import examine, recording
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Mapping
+    from collections.abc import Awaitable, Mapping, Sequence
 
     from pyplay.contract.messages import TaskResult
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
-    from pyplay.source.shapes import Result
+    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
+    from pyplay.tasks.remote import TaskRemote
 
 
 class RecordMode(RunMode):
@@ -95,7 +96,8 @@ class _ReportingItem:
         self._item, self._ledger_view, self._claimant = item, ledger_view, Claimant(item)
 
     async def run(self) -> ItemOutcome:
-        ended, recorder = await self._item.run(ItemParts(around_call=(self._call,))), self._recorder
+        parts = ItemParts(around_call=(self._call,), find_unchanged=_find_unchanged)
+        ended, recorder = await self._item.run(parts), self._recorder
         steps = recorder.steps() if recorder and recorder.calls else ()
         machine = self._identified_machine or (recorder.identified_machine if recorder else "")
         if steps or machine:
@@ -103,6 +105,9 @@ class _ReportingItem:
         return ended
 
     async def _call(self, _proceed: SendCall, call: RemoteCall) -> Result:
+        if PREFETCHED in call.options:  # the call for the top of the tree has identified the machine, and set the route
+            is_recorded = self._claimant.has_receipt(self._ledger_view, call)
+            return {"changed": False} if is_recorded else await self._recorder_for(call).call(call)
         try:
             examiner = partial(self._prepare_fast_call, call)
             result = await call.remote.module(call.name, call.args, examiner=examiner, **call.options)
@@ -166,6 +171,10 @@ class _ReportingItem:
             self._recorder = recording.ItemRecorder(self._item, self._ledger_view, claimant=self._claimant)
             self._recorder.is_check_mode = call.remote.request.check_mode
         return self._recorder
+
+
+def _find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Awaitable[Mapping[int, object]]:
+    return examine.find_unchanged(remote, name, calls)  # only now is `examine` imported
 
 
 class _RecordedCalls:

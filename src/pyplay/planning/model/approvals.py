@@ -45,6 +45,12 @@ class Approvals:
         steps = self.candidates(host, address, item)
         return [step for step in steps if step.address == address] or steps
 
+    def keys_from(self, host: str, address: str, item: int) -> set[str]:
+        """Return the keys that only the loop items at the position `item` and after it have."""
+        task = stable_address(address)
+        steps = [step for step in self.host(host).steps if stable_address(step.address) == task]
+        return {step.key for step in steps} - {step.key for step in steps if step.item < item}
+
     def knew_variable(self, address: str, name: str) -> bool:
         """Whether the plan is certain to have known the value to which the task at `address` sets `name`."""
         unknown = self._plan.unknown_variables

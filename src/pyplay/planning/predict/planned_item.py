@@ -56,6 +56,7 @@ from pyplay.planning.predict.probes import (
 from pyplay.planning.predict.undecided import examined, may_have_preview
 from pyplay.planning.record import traits
 from pyplay.planning.record.conditions import truth_of
+from pyplay.planning.record.examine import find_unchanged
 from pyplay.planning.record.recording import contacts_host, uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup, without_blocking
@@ -113,6 +114,7 @@ class PlannedItem:
 
     def run(self) -> Awaitable[ItemOutcome]:
         """Plan the item, and return its outcome with its step attached."""
+        ledger_view = self._recorder.ledger_view
         parts = ItemParts(
             conditions=self._conditions,
             around_item=(self._decide,),
@@ -120,6 +122,7 @@ class PlannedItem:
             action_options=self._probe.action_options,
             around_action=(self._act,),
             around_call=(self._probe.call,),
+            find_unchanged=None if ledger_view and ledger_view.trusts else find_unchanged,
         )
         parts = self._lifecycle.around(parts) if self._lifecycle else parts
         return self._recorder.run(self._recorder.following_ids(parts), self._steps)

@@ -7,14 +7,17 @@ all call modules this way.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
+from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.protocol import (
     AS_APPROVED,
     CONTRADICTED,
+    EACH,
     EXAMINERS,
     FOR_CHANGES,
     OBSERVE,
@@ -27,10 +30,12 @@ from pyplay.planning.record.protocol import (
 )
 from pyplay.planning.record.routes import machine_identity_of
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.parts import PREFETCHED
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Mapping
+    from collections.abc import Awaitable, Mapping, Sequence
 
     from pyplay.actions.base import Remote
     from pyplay.ledger.resources.declarations import DesiredResources
@@ -60,6 +65,7 @@ class Terms:
         is_probe: Whether the call is made for a plan. The code that only an apply needs is then not sent in advance.
         identify: Whether the host must also report its machine id and host key. `examine` also takes this as a keyword.
         tracks_ids: Whether to find out the ids of cloud resources, which takes further calls (see `cloud_calls`).
+        each: The arguments of many calls, which the host makes in check mode instead of this one.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
@@ -72,10 +78,57 @@ class Terms:
     inventories: Mapping[ResourceId, Mapping[str, Any]] | None = None
     identify: bool = False
     tracks_ids: bool = True
+    each: Sequence[ModuleOptions] = ()
+
+
+class _Unchanged(NamedTuple):
+    """The host's `entries` for a call with `args` that would change nothing. They are part of the finding `batch`."""
+
+    args: ModuleOptions
+    entries: list[Any]
+    batch: Finding
+
+    def finding(self, terms: Terms) -> Finding | None:
+        """Return the call's finding under `terms`, or None if the host must be asked for it."""
+        approved, result = terms.approved, {"changed": False}
+        if approved is not None and not _repeats(self.entries, approved):
+            return None
+        with suppress(BadEntryError):
+            is_as_approved = approved is not None and terms.brief
+            resources = approved.resources if approved and is_as_approved else self._resources(result)
+            # The host has resolved the path as it is now. That holds if it stays a path through mere directories.
+            stays = all(after and after.get("type", "directory") == "directory" for after in terms.predicted.values())
+            if not terms.predicted or (stays and all(each.reads == each.writes for each in resources)):
+                return replace(self.batch, result=result, resources=resources, is_as_approved=is_as_approved)
+        return None
+
+    def _resources(self, result: ResultView) -> tuple[Resource, ...]:
+        return cast("Check", self.batch.check)(resources_of(self.entries), result)
+
+
+def _repeats(entries: Sequence[Any], approved: Call) -> bool:
+    """Whether a host's `entries` are the approved resources, and those are to stay as they are."""
+    found = [(each.get("kind"), each.get("id"), each.get("before")) for each in entries if is_map(each)]
+    return not approved.changed and found == [(*each.id, each.before) for each in approved.resources]
+
+
+async def find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Mapping[int, object]:
+    """Implement `ItemParts.find_unchanged` with one call. The host gets only the arguments that the calls differ in."""
+    common = {key: value for key, value in calls[0].items() if all(args.get(key) is value for args in calls)}
+    each = [{key: value for key, value in args.items() if key not in common} for args in calls]
+    used_before = remote.quota.used
+    batch = await _examine(remote, name, calls[0], Terms(identify=True, each=each), check_mode=True)
+    remote.quota.drop_copies(used_before)  # a resource counts again once it is recorded
+    answers = batch.result.pop(EACH, None)
+    pairs = zip(calls, answers, strict=False) if is_list(answers) else ()
+    return {id(args): _Unchanged(args, entries, batch) for args, entries in pairs if entries and is_list(entries)}
 
 
 async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
     """Call the module `name` with `terms`. Keyword arguments and exceptions are those of `Remote.module`."""
+    unchanged: _Unchanged | None = call_options.pop(PREFETCHED, None)
+    if unchanged is not None and unchanged.args is args and (finding := unchanged.finding(terms)):
+        return finding
     if call_options.pop("identify", False):
         terms = replace(terms, identify=True)
     task_remote = cast("TaskRemote", remote)
@@ -143,7 +196,9 @@ class _Examiner:
             return module, None
         sent = self._serialized_terms() | {"survey": STATE_READERS + reader, "observe": self._args.get(OBSERVE)}
         parts = EXAMINERS + "examination", STATE_READERS + reader.partition(".")[0]
-        return builder.with_parts(module, *parts, *(() if self._terms.is_probe else FOR_CHANGES)), sent
+        return builder.with_parts(
+            module, *parts, *(() if self._terms.is_probe or self._terms.each else FOR_CHANGES)
+        ), sent
 
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
@@ -170,6 +225,8 @@ class _Examiner:
         sent: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
         if terms.is_probe:
             sent["measure"] = True
+        if terms.each:
+            sent["each"] = to_stored(terms.each)
         if terms.approved is not None:
             entries = list(map(entry_of, terms.approved.resources))
             for entry, resource in zip(entries, terms.approved.resources, strict=True) if terms.inventories else ():

@@ -26,7 +26,7 @@ with late_modules("pyplay.ledger.intents", "pyplay.ledger.writer"):  # not neede
     from pyplay.ledger import intents, writer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round, TaskResult
@@ -89,6 +89,7 @@ class LedgerRecorder(MachineTracker):
         reported: The keys of all resources that were reported.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
         before_closing: Called before intents are closed. Until then, they stand for their tasks' pending handlers.
+        items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
         awaited: The claims for the changes that detached async jobs are expected to make, by resource key.
     """
 
@@ -108,6 +109,7 @@ class LedgerRecorder(MachineTracker):
         self._later_identities: list[dict[str, Mapping[str, Any]]] = []
         # The items that have ended since the last write, by host, address and key, and the scopes of their intents.
         self._ended: dict[tuple[str, str, str], Step] = {}
+        self._unstarted: set[tuple[str, ...]] = set()  # likewise, the items that their host is known not to start
         self._intent_scopes: set[str] = set()
         self._finished_jobs: set[Key] = set()
         self._disconnected: set[str] = set()  # the hosts of the items that lost their connection
@@ -119,6 +121,7 @@ class LedgerRecorder(MachineTracker):
         self.reported: set[Key] = set()
         self.on_waking: Callable[[], None] = lambda: None
         self.before_closing: Callable[[], None] = lambda: None
+        self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
         self.awaited: dict[Key, Claim] = {}
 
     @cached_property
@@ -136,6 +139,8 @@ class LedgerRecorder(MachineTracker):
         if notes.intent_scopes:
             self._intent_scopes.update(notes.intent_scopes)
             self._ended |= {(result.host, step.address, step.key): step for step in steps_of(result)}
+            if result.halts:
+                self._note_unstarted(result.host, result.task_id, 1 + max(step.item for step in steps_of(result)))
             if notes.disconnected:
                 self._disconnected.add(result.host)
             if any(step.detached for step in steps_of(result)):
@@ -152,11 +157,19 @@ class LedgerRecorder(MachineTracker):
             self.flush()
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
-        """Count the hosts that have not answered the interrupt as disconnected. Raises LedgerError."""
-        silent = {task.host for task in stopped if task.state == "may still be running"}
-        if silent and self._locks is not None:
-            self._disconnected |= silent
-            self._intent_scopes.update(document.name for document in self._ledger.documents(INTENT))
+        """Note which items never started. Hosts that have not answered count as disconnected. Raises LedgerError."""
+        if self._locks is None:
+            return
+        for task in stopped:
+            if task.state == "may still be running":
+                self._disconnected.add(task.host)
+            if task.begun is not None:
+                self._note_unstarted(task.host, task.task_id, task.begun)
+        self._intent_scopes.update(document.name for document in self._ledger.documents(INTENT))
+
+    def _note_unstarted(self, host: str, task_id: int, position: int) -> None:
+        """Note that the items from `position` on have not started. Those that were sent ahead have intents."""
+        self._unstarted.update((host, *item) for item in self.items_from(host, task_id, position))
 
     def _queue_identity(self, name: str, seen: JsonObject) -> None:
         """Queue a new machine identity. Only the first one under a name can replace the recorded machine."""
@@ -231,6 +244,7 @@ class LedgerRecorder(MachineTracker):
             self.before_closing()
             update(self._ledger, self._closing_batch)
             self._ended, self._intent_scopes, self._finished_jobs, self._disconnected = {}, set(), set(), set()
+            self._unstarted = set()
         self._last_write = time.monotonic()
 
     def _closing_batch(self) -> Transaction:
@@ -249,6 +263,8 @@ class LedgerRecorder(MachineTracker):
             if entry.run == self._run and entry.key in self._finished_jobs and (entry.pending or step):
                 continue
             is_cut_off = entry.run == self._run and not entry.pending and (step is None or step.cut_off)
+            if is_cut_off and not entry.tainted and entry.claims[0].claimant[1:] in self._unstarted:
+                continue
             if is_cut_off and intent.before is None and entry.claims[0].host in self._disconnected:
                 continue  # if the call never arrived, whoever does its work by hand must not lose that to `destroy`
             if step is None:

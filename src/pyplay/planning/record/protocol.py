@@ -36,6 +36,8 @@ CANDIDATES = "_candidates"
 CERTAIN = "_ansible_certain"
 """The key of a probe's result that holds the path of a value which the real call will return, too."""
 OBSERVE = "_ansible_observe"
+EACH = "_each"
+"""The result key that answers `Terms.each`: for each call its entries, or None unless it would change nothing."""
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 
 

@@ -75,7 +75,7 @@ class Recorder(SnapshotView):
 
     def _read(self, path: str) -> bytes | LargeFile:
         with inputs.open_on_disk(path) as file:
-            stat_result = Status.of(Path(path).stat())
+            stat_result = Status.of(os.stat(path))  # noqa: PTH116  # a tree has many files
             if stat_result.st_size > min(_MAX_EAGER_BYTES, MAX_TOTAL - self._size):
                 return LargeFile(stat_result)
             self._size += stat_result.st_size

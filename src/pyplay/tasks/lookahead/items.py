@@ -42,6 +42,8 @@ if TYPE_CHECKING:
 
 WINDOW = 16
 """The maximum number of items in flight. It hides a 20 ms round trip without buffering much content."""
+BATCH = 8
+"""The least number of items that are sent together. In an apply, they share one write to the ledger."""
 
 _SHORT_LOOP_SIZE = 2
 """Items are sent ahead only in loops that have more items than this."""
@@ -121,7 +123,9 @@ async def _run_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], pipeline: 
     may_send_more = True
     try:
         while True:
-            may_send_more = may_send_more and await _fill_window(sent, run, waiting, pipeline)
+            if may_send_more and len(sent) <= WINDOW - BATCH:
+                may_send_more = await _fill_window(sent, run, waiting, pipeline)
+                await pipeline.release()
             if not sent:
                 return
             first = sent.popleft()
@@ -152,8 +156,7 @@ async def _fill_window(
         if item_vars is None:
             return False
         sent.append(_start(run, CallPosition(pipeline), item_vars, first=not sent))
-        for item in sent:
-            await item.position.wait_sent()
+        await sent[-1].position.wait_held()
         if sent[-1].must_wait:
             return False
     return True

@@ -1,7 +1,8 @@
 """Pipelines: the module calls of one loop, which are sent without waiting for each other and run in order.
 
 A *position* is the place of one item in a pipeline. It is also the hook (see `tasks.gate`) through which the item makes
-its module call. It checks that the call may join the pipeline, sends the call, and signals that the next may follow.
+its module call. It checks that the call may join the pipeline, holds it until the pipeline releases a batch of calls,
+and sends it.
 
 A *stamp* is the ctime, size and inode of a local file, which show whether the file has changed. The *Runner* is the
 process on the host that runs the calls.
@@ -14,12 +15,15 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.kinds import LOCAL_KINDS
+from pyplay.diagnostics.errors import PyplayError
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import NotAhead, file_stamp, is_ahead, set_ahead
 
 if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.client import RunnerClient
@@ -40,6 +44,7 @@ class Pipeline:
         self._module = traits_of(task.resolved_action).ahead
         self._destination: Destination | None = None
         self._session: RunnerSession | None = None
+        self._held: list[CallPosition] = []
         self.began = time.time_ns()
 
     def admit(self, module: BuiltModule, destination: Destination) -> None:
@@ -62,16 +67,38 @@ class Pipeline:
             self._session = session
         return self._session is session
 
+    def close(self) -> None:
+        """Send no further call early, because it would overtake one that could not be sent."""
+        self._session = None
+
+    def hold(self, position: CallPosition) -> None:
+        """Add the call of `position` to the next batch."""
+        self._held.append(position)
+
+    async def release(self) -> None:
+        """Make the preparations of the held calls together, and then let the calls be sent, in order."""
+        held, self._held = self._held, []
+        try:
+            await asyncio.gather(*(each.preparation() for each in held if each.preparation and self._session))
+        except PyplayError:  # each item meets the error again, in its turn
+            self.close()
+        for each in held:
+            each.released.set()
+
 
 class CallPosition(Gate):
-    """One item's position in `pipeline`. `shipping.session.PipelinePlace` is the part that is sent to the host."""
+    """One item's position in `pipeline`. `shipping.session.PipelinePlace` is the part that is sent to the host.
+
+    An early item may set `preparation`. It is awaited just before the call is sent, and may raise PyplayError.
+    """
 
     def __init__(self, pipeline: Pipeline) -> None:
         self._pipeline = pipeline
         # the stamps of the local files that the call uses; None unless it is sent ahead
         self._stamps: list[list[object]] | None = None
         self.was_sent = False
-        self._sent_or_ended = asyncio.Event()
+        self.preparation: Callable[[], Awaitable[None]] | None = None
+        self.released, self._held_or_ended = asyncio.Event(), asyncio.Event()
 
     def begin(self) -> None:
         """Mark the current asyncio task as ahead of its turn until its call is sent."""
@@ -84,20 +111,32 @@ class CallPosition(Gate):
         if "_source" in args and self._stamps is not None:
             self._stamps.append(file_stamp(str(args["_source"]), self._pipeline.began))
 
+    async def hold(self) -> None:
+        """Keep an early call back until its batch is released."""
+        if is_ahead():
+            self._pipeline.hold(self)
+            self._held_or_ended.set()
+            await self.released.wait()
+
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
         """Send the call in its pipeline, and return its answer. Raises NotAhead if an early call was not started."""
         ahead = self._stamps is not None  # the first item runs alone, so its calls need not be ordered
         number = self._pipeline.number if ahead else call.options.get("pipeline", 0)
+        try:
+            return await self._send(runner, call, number, ahead=ahead)
+        finally:
+            if is_ahead():
+                self._pipeline.close()
+
+    async def _send(self, runner: RunnerClient, call: ModuleCall, number: int, *, ahead: bool) -> CallResult:
         refusals = 0
         while self._pipeline.may_send_to(session := await runner.session(), ahead=ahead):
             try:
                 answer = session.send(call, runner_session.PipelinePlace(number, self._stamps))
                 self.was_sent = True
                 set_ahead(ahead=False)
-                self._sent_or_ended.set()
                 return await answer
             except runner_session.RunnerStale:
-                self._sent_or_ended.clear()  # the next item waits until this one is sent again
                 if ahead:
                     break
                 refusals += 1
@@ -107,10 +146,10 @@ class CallPosition(Gate):
                     break
         raise NotAhead
 
-    async def wait_sent(self) -> None:
-        """Wait until the call has been sent, or the item has finished without sending one."""
-        await self._sent_or_ended.wait()
+    async def wait_held(self) -> None:
+        """Wait until the call is ready to be sent, or the item has finished without one."""
+        await self._held_or_ended.wait()
 
     def ended(self, _task: asyncio.Task[Any]) -> None:
         """Signal that the item has finished, with or without a call."""
-        self._sent_or_ended.set()
+        self._held_or_ended.set()

@@ -6,7 +6,7 @@ the resources that it manages. During an apply, `approval.guard` compares that s
 """
 
 from pyplay.remote.module_utils.examining.machine import identify
-from pyplay.remote.module_utils.module import LACKS, MACHINE, RESOURCES, call_catching
+from pyplay.remote.module_utils.module import LACKS, MACHINE, RESOURCES, Module, call_catching
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
 from pyplay.remote.module_utils.resources.target import make_entries
 
@@ -53,7 +53,7 @@ class SurveyedRun:
             result = dict(call_catching(self.run, self.module))
             if check and (result.get("changed") or result.get("failed")):
                 recorder = self._start_recorder()
-            result[RESOURCES] = [] if self.survey_error else self._call_safely(self._entries, result)
+            result[RESOURCES] = [] if self.survey_error else self._call_safely(self.entries, result)
             if recorder:
                 self._call_safely(recorder.add_to, result[RESOURCES])
         finally:
@@ -68,7 +68,8 @@ class SurveyedRun:
 
         return self._call_safely(UndoRecorder, self.survey, self.targets)
 
-    def _entries(self, result):
+    def entries(self, result):
+        """Return the entries for the module's `result`."""
         check = self.module.check_mode
         if not result.get("failed"):
             self.survey.revise(self.targets, result)
@@ -90,11 +91,26 @@ def _measure(target):
         target.contents = inventory_of(target.identity)
 
 
+def _entries_if_unchanged(run, module, own_args):
+    """Return the entries of a call with `own_args`, if its dry run has no change, failure or warning. Else None."""
+    common = {name: value for name, value in module.raw_args.items() if name not in module.terms["each"][0]}
+    call = call_catching(Module, module.name, module.spec, dict(common, _ansible_diff=False, **own_args))
+    if isinstance(call, dict):
+        return None
+    dry_run = SurveyedRun(run, call, True)
+    result = call_catching(run, dry_run.module)
+    if dry_run.survey_error or call.warnings or any(map(result.get, ("changed", "failed", "skipped"))):
+        return None
+    return dry_run.entries(result)
+
+
 def examine(run, module):
     """Return the result of `run(module)`, with its resources.
 
     During an apply, if the call would differ from the plan, return a failure instead (`approval.contradiction`).
     """
+    if "each" in module.terms:
+        return {"_each": [_entries_if_unchanged(run, module, own) for own in module.terms["each"]], MACHINE: identify()}
     real = SurveyedRun(run, module)
     try:
         if "approved" in module.terms:

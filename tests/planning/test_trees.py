@@ -1,0 +1,89 @@
+"""The unchanged files of a tree are read in batches, and are planned, checked and recorded like any others."""
+
+import json
+import sys
+from contextlib import closing
+
+import pytest
+from ledger_rows import KEY, ledger_at
+
+NAMES = [f"d{number % 4}/f{number}" for number in range(24)]
+COPY = {"copy": {"src": "tree/", "dest": "there", "mode": "0644"}}
+
+
+@pytest.fixture
+def project(pyplay):
+    """A project whose tree is on the host already. The file `sent` gets all that the host is sent."""
+    pyplay.write({f"{top}/{name}": name for top in ("tree", "there") for name in NAMES})
+    for name in NAMES:
+        (pyplay.root / "there" / name).chmod(0o644)
+    pyplay.write({"python": f'#!/bin/sh\ntee -a "$(dirname "$0")/sent" | "{sys.executable}" "$@"\n'})
+    (pyplay.root / "python").chmod(0o755)
+    pyplay.environ["PYPLAY_KEY"] = KEY
+    return pyplay
+
+
+def write_site(project, *tasks):
+    variables = {"ansible_python_interpreter": "{{ playbook_dir }}/python"}
+    project.write(
+        {"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": tasks}])}
+    )
+
+
+def calls_sent(project):
+    count = (project.root / "sent").read_bytes().count(b"ANSIBLE_MODULE_ARGS")
+    (project.root / "sent").unlink()
+    return count
+
+
+def planned(project):
+    step = json.loads(project("plan", "site.yml", "--json", "-o", "x.plan").out)["groups"][0]["steps"][-1]
+    return {each["id"].partition("/there/")[2]: each["change"] for each in step["resources"]}
+
+
+@pytest.mark.long
+def test_only_the_files_that_change_get_a_call_of_their_own(project):
+    write_site(project, COPY)
+    project.write({"there/d1/f1": "old", "tree/d2/new": "new"})
+    (project.root / "there/d3/f3").chmod(0o600)
+    changes = {"d1/f1": "update", "d2/new": "create", "d3/f3": "update"}
+    assert planned(project) == dict.fromkeys(["", "d0", "d1", "d2", "d3", *NAMES], "none") | changes
+    assert calls_sent(project) == 3 + len(changes)  # the top, its directories, and its files
+    assert "Applied: 1 created, 2 updated." in project("apply", "x.plan").out
+    assert calls_sent(project) == 4 + len(changes)  # and the comparison before the first task
+    with closing(ledger_at(project.root / ".pyplay/ledger.db")) as ledger:
+        assert len(ledger.entries("localhost")) == 5 + len(NAMES) + 1
+    assert "Applied: no changes." in project("apply", "site.yml", "--auto-approve").out
+    project.write({"there/d0/f8": "edited"})
+    assert "d0/f8" in project("drift").out
+
+
+@pytest.mark.parametrize("change", ["echo other > there/d2/f6", "chmod 600 there/d2/f6", "rm there/d2/f6"])
+@pytest.mark.sweep(3)
+def test_a_file_that_changes_after_the_plan_stops_the_host(project, change):
+    write_site(project, {"shell": change, "changed_when": False}, COPY)
+    applied = project("apply", "site.yml", "--auto-approve")
+    assert (applied.code, "d2/f6" in applied.out) == (6, True), applied
+
+
+@pytest.mark.long
+def test_files_that_an_earlier_task_removes_are_planned_again(project):
+    write_site(
+        project,
+        {"file": {"path": f"{project.root}/there/d1", "state": "absent"}},
+        {"copy": {**COPY["copy"], "dest": f"{project.root}/there"}},
+    )
+    created = {name for name, change in planned(project).items() if change != "none"}
+    assert created == {"d1", *NAMES[1::4]}
+    assert project("apply", "x.plan").code == 0
+    assert (project.root / "there/d1/f5").read_text() == "d1/f5"
+
+
+@pytest.mark.long
+def test_a_run_records_the_unchanged_files_once(project):
+    write_site(project, COPY)
+    for _ in range(2):
+        assert "changed=0" in project("site.yml", PYPLAY_LEDGER="always").out
+        assert calls_sent(project) == 3
+        with closing(ledger_at(project.root / ".pyplay/ledger.db")) as ledger:
+            assert [entry.version for entry in ledger.entries("localhost").values()] == [1] * (5 + len(NAMES))
