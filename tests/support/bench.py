@@ -57,6 +57,9 @@ class HostServices:
     job_facts: dict[str, Any] = field(default_factory=dict[str, Any])
     calls: OpenCalls = field(default_factory=OpenCalls)
 
+    def before_call(self) -> None:
+        """Allow every call, as a worker that is not on a cluster does."""
+
 
 class NoTerminal:
     """A Prompter without a terminal, which records what was shown."""
