@@ -212,10 +212,7 @@ class TaskRemote:
             for text in texts[:_MAX_MODULE_SECRETS]:
                 self._request.templar.environment.secrets.add(str(text), derived=True)  # a host chooses them
         if "ansible_facts" in result:
-            rule = self._fact_rule(name, module, args)
-            limit_facts(result, rule.allowed)
-            if is_map(facts := result["ansible_facts"]):
-                self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
+            self._check_facts(result, self._fact_rule(name, module, args))
         if "deprecations" in result:
             prefix = "" if "." in name else BUILTIN_PREFIX if module.builtin else LEGACY_PREFIX
             add_deprecators(result["deprecations"], prefix + name)
@@ -223,6 +220,12 @@ class TaskRemote:
         self._note_interpreter(result, runner, destination)
         self._answered = destination, runner
         return result
+
+    def _check_facts(self, result: Result, rule: FactRule) -> None:
+        """Remove the facts that `rule` does not allow, and note those that it does not expect."""
+        limit_facts(result, rule.allowed)
+        if is_map(facts := result["ansible_facts"]):
+            self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
 
     def _keep_secrets(self, module: BuiltModule, args: ModuleOptions) -> list[str]:
         """Mask the secret arguments of a call from now on. Return all the secrets that occur in `args`."""
