@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from command_line import CommandLine
 
 EVIL = "inventory_hostname == 'evil'"
-LINES = f"seq {{{{ 1000 if {EVIL} else 1 }}}}"  # about a third of a MiB, once parsed
+LINES = f"seq {{{{ 1300 if {EVIL} else 1 }}}}"  # about a third of a MiB, once parsed
 BACKTRACKS = "said.stdout is match('(a+)+$')"
 
 

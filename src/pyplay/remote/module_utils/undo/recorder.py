@@ -11,7 +11,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, json_text
-from pyplay.remote.module_utils.undo import crontab, edits, hooks
+from pyplay.remote.module_utils.undo import crontab, edits
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
 
 
@@ -109,6 +109,8 @@ class UndoRecorder:
 
 def _clone_data(path: str) -> "dict[str, str]":
     """Return the undo data of a new checkout: the hooks that a template or a filter such as git-lfs has given it."""
+    from pyplay.remote.module_utils.undo import hooks  # noqa: PLC0415  # slow to import, and rarely needed
+
     try:
         digests = sorted(set(hooks.fingerprints(path).values()))
     except OSError:
