@@ -76,8 +76,13 @@ class Lab:
         path.write_text(text)
         return path
 
+    def address(self, host: str) -> str:
+        """Return the address of a host that is up. It depends on the hosts that were booted before."""
+        lines = (self.state / "inventory.ini").read_text().splitlines()
+        return dict(line.split(" ansible_host=") for line in lines if " ansible_host=" in line)[host]
+
     def inventory(self, user: str = "deploy", *, key: bool = True, hosts: str = "h1 h2 h3", extra: str = "") -> str:
-        lines = [f"{h} ansible_host=198.18.0.{10 + int(h[1:])}" for h in hosts.split()]
+        lines = [f"{h} ansible_host={self.address(h)}" for h in hosts.split()]
         args = f"-o UserKnownHostsFile={self.state}/known_hosts -o GlobalKnownHostsFile=/dev/null -o StrictHostKeyChecking=yes"
         lines += ["[all:vars]", f"ansible_user={user}", f"ansible_ssh_common_args={args}"]
         lines += [f"ansible_ssh_private_key_file={self.state}/id_ed25519"] if key else []

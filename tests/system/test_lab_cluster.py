@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import urllib.request
+from collections import Counter
 from contextlib import contextmanager
 
 import pytest
@@ -53,22 +55,22 @@ def test_a_worker_reaches_hosts_that_the_controller_cannot(lab):
     assert lab.exec("h2", "cat /run/through-a-worker") == f"h2 {os.getpid()}"
 
 
-@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
 def test_nginx_converges_while_the_broker_restarts_and_each_task_runs_once(lab, broker):
     lab("reset", "h1", "h2")
     shutil.copytree(EXAMPLES / "nginx", lab.directory / "nginx")
     inventory = lab.inventory(hosts="h1 h2", extra="[web]\nh1\nh2\n")
     with cluster_with(lab.directory, broker=broker, w1="default", w2="default") as cluster:
         site = ("--executor", cluster.url, "-i", inventory, "nginx/site.yml")
-        with lab.start(*site, quiet=False, PYPLAY_EXECUTOR_TIMEOUT="90") as first:
+        with lab.start(*site, quiet=False, PYPLAY_EXECUTOR_TIMEOUT="120") as first:
             assert wait_until(lambda: "apt-get" in lab.exec("h1", "ps -eo args"))
             cluster.kill_server()
             cluster.start_server()
             printed = first.communicate()[0]
         assert first.returncode == 0, printed
         for host in "h1", "h2":
-            calls = lab.exec(host, "journalctl -o cat | grep 'Invoked with'").splitlines()
-            assert len(calls) == len(set(calls)) > 3, calls
+            calls = Counter(re.findall(r"ansible-(\w+)\[\d+\]: Invoked", lab.exec(host, "journalctl")))
+            assert calls == {"apt": 1, "copy": 2, "file": 2, "setup": 2, "systemd_service": 2}
         again = lab.pyplay(*site)
     assert {host: counts["changed"] for host, counts in again.recap.items()} == {"h1": 0, "h2": 0}
 
@@ -91,6 +93,6 @@ def test_nginx_converges_after_the_loss_of_a_worker(lab):
         assert (resumed.code, list(resumed.recap)) == (0, ["h1"]), resumed.out + resumed.err
         again = lab.pyplay(*site)
     assert {host: counts["changed"] for host, counts in again.recap.items()} == {"h1": 0, "h2": 0}
-    for host, address in ("h1", "198.18.0.11"), ("h2", "198.18.0.12"):
-        with urllib.request.urlopen(f"http://{address}/", timeout=10) as answer:
+    for host in "h1", "h2":
+        with urllib.request.urlopen(f"http://{lab.address(host)}/", timeout=10) as answer:
             assert f"This is {host}." in answer.read().decode()
