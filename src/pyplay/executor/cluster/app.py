@@ -58,6 +58,12 @@ def _checked_server() -> Server:
 class _Results(RPCBackend):
     """Sends each result to the controller's queue, which expires if the controller has gone."""
 
+    retry_policy = {"max_retries": 2, "interval_start": 0, "interval_step": 0.5}  # noqa: RUF012  # as in the base class
+
+    def store_result(self, *args: Any, **options: Any) -> Any:
+        with suppress(*SERVER_ERRORS):  # the controller will ask again
+            super().store_result(*args, **options)
+
     def on_reply_declare(self, task_id: str) -> Any:
         return _server.to_declare(results_queue(_server, task_id.rpartition(".")[0]))
 

@@ -48,8 +48,8 @@ class Requests:
         self._events = queue.SimpleQueue[bytes | str | dict[str, Any]]()  # messages, titles of rounds, and results
         self._cipher, self._frames, self._unsent = Cipher(), FrameReader(), bytearray()
         self._unanswered: dict[int, tuple[str, list[Any], str]] = {}  # by number: the task, its arguments and title
-        self._early: dict[int, dict[str, Any]] = {}  # results that have overtaken another
-        self._answered = 0
+        self._early: dict[int, str | None] = {}  # results that have overtaken another; None if the session has ended
+        self._answered, self._last_error = 0, ""
         self._title, self._has_round, self._has_more, self._has_finished = "", False, False, False
         self._connection: Any = None
         self._is_listening, self._has_ended = threading.Event(), threading.Event()
@@ -93,15 +93,16 @@ class Requests:
         while self._unanswered or not self._has_finished:
             self._take_events(max(0, sent + interval - time.monotonic()) if self._unanswered else _LINGER_SECONDS)
             is_idle = not self._unanswered
-            while result := self._early.pop(self._answered, None):
-                if reason := self._take_result(result, on_message):
-                    return reason
+            while self._answered in self._early:
+                if (result := self._early.pop(self._answered)) is None and not self._has_finished:
+                    return "it has ended the session"
+                self._take_result(result or "", on_message)
                 heard = sent = time.monotonic()
             if self._has_finished:
                 if time.monotonic() > heard + interval:
                     break
             elif time.monotonic() > heard + patience:
-                return f"it was silent for {patience:g} s"
+                return f"it was silent for {patience:g} s{self._last_error}"
             elif time.monotonic() > sent + interval:
                 self._reconnect()  # the connection may have died without notice
                 for number in self._unanswered:
@@ -123,29 +124,23 @@ class Requests:
                     self._title, self._has_round = event, True
                     event = self._events.get()  # its message
                     continue
+                elif event["status"] != "SUCCESS":  # that says nothing about the session, so the task is sent again
+                    self._last_error = f"; its last error was {event['result']}"
                 elif (number := int(event["task_id"].rpartition(".")[2])) in self._unanswered:
-                    self._early[number] = event
+                    self._early.setdefault(number, event["result"])
                 event = self._events.get_nowait()
 
-    def _take_result(self, result: dict[str, Any], on_message: Callable[[bytes], object]) -> str:
-        """Handle the result of the oldest task. Return why the session is lost, if it is."""
-        number, answer = self._answered, result["result"]
-        del self._unanswered[number]
-        if self._has_finished:
-            pass
-        elif result["status"] != "SUCCESS":
-            return " ".join(map(str, answer.get("exc_message", ()))) or result["status"]
-        elif answer is None:
-            return "it has ended the session"
-        elif number == 0:
-            self._cipher.agree(b64decode(answer))
-        else:
-            batch = self._cipher.decrypt(number, b64decode(answer))
+    def _take_result(self, result: str, on_message: Callable[[bytes], object]) -> None:
+        """Handle the result of the oldest task."""
+        if self._answered == 0:
+            self._cipher.agree(b64decode(result))
+        elif not self._has_finished:
+            batch = self._cipher.decrypt(self._answered, b64decode(result))
             self._has_finished, self._has_more = bool(batch[0]), len(batch) > BATCH_BYTES
             for message in self._frames.feed(batch[1:]):
                 on_message(message)
+        del self._unanswered[self._answered]
         self._answered += 1
-        return ""
 
     def _submit_batch(self) -> None:
         batch = self._cipher.encrypt(self._answered + len(self._unanswered), bytes(self._unsent[:BATCH_BYTES]))
