@@ -6,6 +6,7 @@ import asyncio
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.options import boolean, strings
+from pyplay.config.platforms import FACTS_MODULES
 from pyplay.source.shapes import is_map
 from pyplay.templating.own_variables import read_option
 
@@ -54,11 +55,7 @@ def _module_names(call: ActionCall) -> list[str]:
 
 
 def _smart_module(call: ActionCall) -> str:
-    if (platform := read_option(call.templar, "ansible_network_os")) is None:
-        return "setup"
-    from pyplay.config.third_party_settings import FACTS_MODULES  # noqa: PLC0415  # large, and only for devices
-
-    return FACTS_MODULES.get(str(platform), "setup")
+    return FACTS_MODULES.get(str(read_option(call.templar, "ansible_network_os")), "setup")
 
 
 async def _gather(call: ActionCall, name: str, args: dict[str, Any]) -> dict[str, Any]:

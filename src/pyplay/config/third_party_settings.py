@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.config.platforms import FACTS_MODULES, NETWORK_GROUPS
 from pyplay.config.setting import Setting, SettingKind, plugin_path, setting
 from pyplay.config.settings import SETTINGS
 from pyplay.config.settings_load import read_settings
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 _GALAXY = "only ansible-core's ansible-galaxy uses it"
 _INSTALL = "it affects only `pyplay install`"
 _NETWORK = "only the plugins of network devices use it"
+_FIXED = "pyplay always uses the default"
 _NO_DAEMON = "the sessions of network devices need no helper process"
 _WINDOWS = "Windows hosts are not supported"
 _WORKERS = "workers are forked once and live as long as the run"
@@ -29,24 +31,6 @@ _OBSOLETE = "it has no effect in ansible-core either"
 _DOC = "documentation is shown without colours"
 _AGENT = "pyplay uses a running agent, but never starts one"
 _IGNORED_EXTENSIONS = (".pyc", ".pyo", ".swp", ".bak", "~", ".rpm", ".md", ".txt", ".rst")
-_NETWORK_MODULES = (
-    *("eos", "nxos", "ios", "iosxr", "junos", "enos", "ce", "vyos", "sros", "dellos9", "dellos10", "dellos6", "asa"),
-    *("aruba", "aireos", "bigip", "ironware", "onyx", "netconf", "exos", "voss", "slxos"),
-)
-FACTS_MODULES = {
-    **{
-        short: f"ansible.legacy.{short}_facts"
-        for short in ("asa", "eos", "exos", "frr", "ios", "iosxr", "ironware", "junos", "nxos", "slxos", "voss", "vyos")
-    },
-    **{
-        full: f"{full}_facts"
-        for full in (
-            *("arista.eos.eos", "cisco.asa.asa", "cisco.ios.ios", "cisco.iosxr.iosxr", "cisco.nxos.nxos"),
-            *("community.network.ironware", "extreme.exos.exos", "extreme.slxos.slxos", "extreme.voss.voss"),
-            *("frr.frr.frr", "junipernetworks.junos.junos", "vyos.vyos.vyos"),
-        )
-    },
-}
 _SKELETON_IGNORED = ("^.git$", "^.*/.git_keep$")
 _GPG_CODES = (
     "EXPSIG EXPKEYSIG REVKEYSIG BADSIG ERRSIG NO_PUBKEY MISSING_PASSPHRASE BAD_PASSPHRASE NODATA UNEXPECTED "
@@ -97,7 +81,7 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
         "CONNECTION_FACTS_MODULES",
         FACTS_MODULES,
         "Modules that gather facts of network devices.",
-        "it can be read, but not set",
+        _FIXED,
         ini="",
         env="",
     ),
@@ -106,9 +90,9 @@ THIRD_PARTY_SETTINGS: tuple[Setting, ...] = (
     ),
     _row(
         "NETWORK_GROUP_MODULES",
-        _NETWORK_MODULES,
+        NETWORK_GROUPS,
         "Name prefixes of network device modules.",
-        "collections name their action plugins themselves",
+        _FIXED,
     ),
     _row(
         "PERSISTENT_COMMAND_TIMEOUT",

@@ -10,6 +10,7 @@ import os
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from pyplay.config.platforms import NETWORK_GROUPS
 from pyplay.content.collection_finder import Collections, ResolvedPlugin, split_name
 from pyplay.content.collection_homes import ACTION_GROUPS, full_name, install_hint
 from pyplay.diagnostics.deprecated import deprecated
@@ -324,7 +325,13 @@ class ModuleSearch:
         else:
             action = self.collections.resolve("action", name)
             action = action or (module and self.collections.resolve("action", module.name))
+            action = action or (module and parts and self._platform_action(*parts))
         return None if action is None or short_name(action.name) == "normal" else action
+
+    def _platform_action(self, collection: str, module: str) -> ResolvedPlugin | None:
+        """Return the action plugin that all modules of a network platform share, such as `ios` for `ios_config`."""
+        platform = module.partition("_")[0]
+        return self.collections.resolve("action", f"{collection}.{platform}") if platform in NETWORK_GROUPS else None
 
     def _built_in(self, bare: str) -> ModuleFile | None:
         path = self._list(self._builtin).get(bare)

@@ -142,6 +142,7 @@ READS = (
         "ansible_failed_task ansible_failed_result", "engine.results: the failure, for a rescue", SetBy.PLAYBOOKS
     ),
     VariableRead("pyplay_zone", "executor.cluster.zones: the workers that may reach the host", SetBy.PLAYBOOKS),
+    VariableRead("ansible_network_os", "plugins.network, actions.gather_facts: the platform", SetBy.USERS),
     VariableRead("ansible_group_priority", "inventory.model: read only from inventories", SetBy.USERS),
     VariableRead(
         "ansible_remote_tmp ansible_system_tmpdirs ansible_pipelining ansible_ssh_pipelining ansible_ssh_use_tty",
@@ -157,7 +158,7 @@ READS = (
         "ansible_module_compression ansible_deprecation_warnings "
         "ansible_win_async_startup_timeout ansible_worker_session_isolation "
         "ansible_connection_path ansible_local_tmp "
-        "ansible_network_os ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
+        "ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
         "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "
         "ansible_sftp_batch_mode ansible_admin_users ansible_common_remote_group "
         "ansible_remote_addr ansible_remote_user ansible_shell_allow_world_readable_temp ansible_sshpass_prompt",

@@ -122,6 +122,19 @@ def test_a_decrypted_copy_ends_with_its_task(project: CommandLine) -> None:
     assert "hunter2" not in done.out + done.err
 
 
+def test_modules_of_a_network_platform_share_its_action_plugin(project: CommandLine) -> None:
+    action = """
+        from ansible.plugins.action import ActionBase
+
+        class ActionModule(ActionBase):
+            def run(self, tmp=None, task_vars=None):
+                return {"failed": True, "msg": "shared by " + self._task.action}
+    """
+    plugins = "collections/ansible_collections/my/net/plugins"
+    project.write({f"{plugins}/action/ios.py": action, f"{plugins}/modules/ios_config.py": ""})
+    assert "shared by my.net.ios_config" in project.play("- my.net.ios_config:").out
+
+
 def test_windows_plugins_are_refused_before_any_task(project: CommandLine) -> None:
     project.write({"collections/ansible_collections/ansible/windows/plugins/action/win_copy.py": ""})
     done = project.play("- ping:\n- ansible.windows.win_copy:")

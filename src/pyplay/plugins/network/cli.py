@@ -44,6 +44,8 @@ class Shell:
     def _connect(self) -> Shell:
         return self
 
+    _connect_uncached = _connect
+
     def _set_log_channel(self, *_: Any, **__: Any) -> None:
         """Do nothing: logins have pyplay's own options and trace."""
 

@@ -29,6 +29,7 @@ from pyplay.shipping.sanitizer import add_deprecators
 from pyplay.source.booleans import read_boolean
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.lookahead.guard import refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, Awaitable, Callable, Collection, Hashable
@@ -262,6 +263,7 @@ class Device:
             raise HostUnreachable(self.route.host, self.route.address, reason)
 
     async def _in_session(self, work: Callable[[Session], T], printed: io.StringIO | None = None) -> T:
+        refuse_ahead()
         devices, request, status = self._devices, self._request, CallStatus(CallState.SENT)
         async with devices.session(self, request.owner) as session:
             devices.access.before_call()

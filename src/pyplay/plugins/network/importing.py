@@ -60,6 +60,14 @@ class PrivateImporter(Importer):
             code = self._code.of_file(path)
         exec(code, names)  # noqa: S102  # running the module is the purpose
 
+    def discard(self) -> None:
+        """Free the tables of the collections' classes, which take megabytes. A class waits for a full collection."""
+        for name, module in self._modules.items():
+            for member in vars(module).values() if name.startswith(COLLECTIONS_PACKAGE) else ():
+                if type(member) is type and member.__module__ == name:
+                    for table in [key for key, value in vars(member).items() if type(value) in (dict, list)]:
+                        delattr(member, table)
+
     def _import(self, name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:  # noqa: A002  # Python's names
         library = name.partition(".")[0]
         if level or library not in self._libraries:

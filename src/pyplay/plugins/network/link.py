@@ -75,6 +75,8 @@ class Link:
             advice = "That is a pager: turn it off on the device, and check ansible_network_os"
         elif line.lower().endswith(b"password:"):
             advice = "For `enable`, set ansible_become_password; for a command, give `prompt` and `answer`"
+        elif line.endswith((b"#", b">", b"$")):
+            advice = "If that is its prompt, check ansible_network_os; otherwise raise ansible_command_timeout"
         else:
             advice = "Answer a question with `prompt` and `answer`, or raise ansible_command_timeout"
         return f"The device's last line was {line.decode('utf-8', 'replace')!r}. {advice}"

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import ast
 import re
 import traceback
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.network.importing import BASIC
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
@@ -53,14 +55,26 @@ def run_module(
     basic._cached_arguments.append(args)  # noqa: SLF001
     basic.AnsibleModule._record_module_result = record  # noqa: SLF001
     with ExitStack() as at_exit:
+        at_exit.callback(importer.discard)
         basic.atexit = SimpleNamespace(register=at_exit.callback)
         try:
             importer.run_main(file.place, file.package)
         except SystemExit:
             pass
+        except PluginConnectionError as error:  # such as a rejected line, which many modules do not catch
+            words = _as_text(str(error))
+            results.append(basic.jsonify({"failed": True, "msg": words, "module_stderr": words}))
         except Exception:  # noqa: BLE001  # the top-level handler for a module's code
             return CallResult(1, b"", traceback.format_exc().encode("utf-8", "replace"))
     return CallResult(0, (results[-1] if results else printed.getvalue()).encode("utf-8", "surrogateescape"), b"")
+
+
+def _as_text(message: str) -> str:
+    """Return `message` as text if it is the `repr` of a device's bytes."""
+    with suppress(SyntaxError, ValueError):
+        if message.startswith(("b'", 'b"')) and isinstance(data := ast.literal_eval(message), bytes):
+            return data.decode("utf-8", "replace")
+    return message
 
 
 def unchecked_commands(module: str, args: ModuleOptions) -> list[str]:
