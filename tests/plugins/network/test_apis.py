@@ -1,0 +1,98 @@
+"""`httpapi` and `netconf` with the published collections, against stand-ins."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+import threading
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import pytest
+from devices import Shell
+
+pytestmark = pytest.mark.long
+
+
+class Restconf(BaseHTTPRequestHandler):
+    """Keeps what is put. The path `endless` has no end."""
+
+    def do_GET(self):
+        if self.path.endswith("endless"):
+            self.answer(200, b"")
+            with suppress(OSError):
+                while True:
+                    self.wfile.write(b" " * 65536)
+        elif self.path in self.server.data:
+            self.answer(200, self.server.data[self.path])
+        else:
+            self.answer(404, b'{"errors": {"error": [{"error-message": "no such data"}]}}')
+
+    def do_PUT(self):
+        self.server.data[self.path] = self.rfile.read(int(self.headers["Content-Length"]))
+        self.answer(204, b"")
+
+    def answer(self, status, body):
+        self.server.logins.add(self.headers["Authorization"])
+        self.send_response(status)
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+def test_restconf(rack):
+    with ThreadingHTTPServer(("127.0.0.1", 0), Restconf) as server:
+        server.data, server.logins = {}, set()
+        threading.Thread(target=server.serve_forever).start()
+        options = {"httpapi_port": server.server_port, "httpapi_use_proxy": False, "command_timeout": 120}
+        for name in ("one", "two"):
+            rack.describe(name, user=name, connection="httpapi", network_os="ansible.netcommon.restconf", **options)
+        tasks = """
+            - ansible.netcommon.restconf_get: {path: /data/endless}
+              register: got
+              failed_when: "'more than 32 MiB' not in got.msg"
+              run_once: true
+            - ansible.netcommon.restconf_config:
+                {path: "/data/{{ inventory_hostname }}", method: put, content: "{{ {'a': inventory_hostname} | to_json }}"}
+            - ansible.netcommon.restconf_get: {path: "/data/{{ inventory_hostname }}"}
+              register: got
+              failed_when: got.response.a != inventory_hostname
+            - ansible.netcommon.restconf_get: {path: /data/other}
+              register: got
+              failed_when: "'no such data' not in got.msg"
+        """
+        try:
+            rack.play(tasks)
+        finally:
+            server.shutdown()
+    assert len(server.logins) == 2
+
+
+class Netconf(Shell):
+    """NETCONF 1.0. It never answers `hang`, and leaves at `depart`."""
+
+    async def serve(self):
+        self.switch.logins += 1
+        space = 'xmlns="urn:ietf:params:xml:ns:netconf:base:1.0"'
+        offer = "<capabilities><capability>urn:ietf:params:netconf:base:1.0</capability></capabilities>"
+        self.write(f"<hello {space}>{offer}<session-id>1</session-id></hello>]]>]]>")
+        with suppress(asyncio.IncompleteReadError, OSError):
+            while "depart" not in (request := await self.process.stdin.readuntil("]]>]]>")):
+                if (number := re.search(r'message-id="[^"]*"', request)) and "hang" not in request:
+                    self.write(f"<rpc-reply {space} {number[0]}><data><a>{{{{ 6 * 7 }}}}</a></data></rpc-reply>]]>]]>")
+        self.process.exit(0)
+
+
+def test_netconf_goes_on_after_faults(rack):
+    device = rack.add(shell=Netconf, connection="netconf", network_os=None, become=None)
+    tasks = """
+        - &works {ansible.netcommon.netconf_get: {}, register: got, failed_when: "'6 * 7' not in got.stdout"}
+        - {ansible.netcommon.netconf_rpc: {rpc: hang}, vars: {ansible_command_timeout: 2}, ignore_errors: true}
+        - *works
+        - {ansible.netcommon.netconf_rpc: {rpc: depart}, ignore_errors: true}
+        - *works
+    """
+    output = rack.play(tasks)
+    assert ("timeout value is 2" in output, "closed the session" in output, device.logins) == (True, True, 3)
