@@ -44,7 +44,7 @@ PACKAGES = {
 
 OTHERS = {
     "need the lab (make test-hosts)": r"lab|PYPLAY_LAB",
-    "need ansible-core, collections or Terraform (see .ci/run)": "PYPLAY_(ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL)",
+    "need ansible-core, collections or Terraform (see .ci/run)": "PYPLAY_(ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL|NETWORK_COLLECTIONS)",
     "need root": "root|useradd",
     "need mount namespaces": "namespaces?|mounted|mounting",
 }
