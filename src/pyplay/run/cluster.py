@@ -109,7 +109,7 @@ class _Zones:
         for play, hosts in self._known.items():
             for task, host in product([task for task in delegations.values() if task.play_id == play.id], hosts):
                 with suppress(AuthorError, KeyError), view().live():  # it may depend on the run, or be no host of ours
-                    zone = self.of(str(variables.templar(host, play, task).render(task.delegate_to)), play)
+                    zone = self.of(str(Renderer(variables, play).value(task.delegate_to, host, task)), play)
                     zones[host] |= {zone or DEFAULT_ZONE} - {DEFAULT_ZONE}
         return zones
 
