@@ -6,9 +6,14 @@ import os
 import subprocess
 
 import pytest
+from devices import COLLECTIONS
 from hosts import LAB, LAB_DIR, lab_exec
 
-pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="no lab")]
+pytestmark = [
+    pytest.mark.lab,
+    pytest.mark.skipif(not LAB, reason="no lab"),
+    pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_NETWORK_COLLECTIONS names no collections"),
+]
 
 HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
 SET_UP = """
