@@ -54,6 +54,9 @@ def test_only_the_files_that_change_get_a_call_of_their_own(project):
     with closing(ledger_at(project.root / ".pyplay/ledger.db")) as ledger:
         assert len(ledger.entries("localhost")) == 5 + len(NAMES) + 1
     assert "Applied: no changes." in project("apply", "site.yml", "--auto-approve").out
+    calls_sent(project)
+    assert "30 unchanged" in project("plan", "site.yml", "--no-refresh").out
+    assert not (project.root / "sent").exists()
     project.write({"there/d0/f8": "edited"})
     assert "d0/f8" in project("drift").out
 

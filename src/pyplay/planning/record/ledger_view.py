@@ -45,6 +45,8 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
     from pyplay.templating.templar import Templar
 
+    _RecordedCall = tuple[ModuleOptions, LedgerEntry, Claim, bool]  # the last is that of `_still_in_effect`
+
 
 class LedgerView:
     """Compares the tasks of `stack` with the ledger. The controller creates this object, and every worker gets a copy.
@@ -68,7 +70,7 @@ class LedgerView:
         self.intent_scopes: dict[tuple[str, str], set[str]] = {}  # where each running (host, address) has intents
         self.disconnected: set[tuple[str, str]] = set()  # the running (host, address) that have lost a connection
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
-        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[LedgerEntry, Claim, bool]]]] = {}
+        self._claims: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}
 
     @cached_property
     def lifecycle(self) -> Records:
@@ -228,18 +230,22 @@ class LedgerView:
         - The entries of the resources are still reliable.
         """
         if machine not in self._claims:
-            index: defaultdict[tuple[str, ...], list[tuple[LedgerEntry, Claim, bool]]] = defaultdict(list)
-            self._claims[machine] = index
+            index: defaultdict[tuple[str, ...], list[_RecordedCall]] = defaultdict(list)
+            self._claims[machine], arguments_of = index, cache(self.ledger.arguments)
             for entry in self._entries(machine):
                 for claim, holds in _still_in_effect(entry):
-                    index[claim.claimant].append((entry, claim, holds))
-        arguments, claims = portable_arguments(args), self._claims[machine].get(claimant, ())
-        digests = {claim.arguments for _, claim, _ in claims}
-        same = {digest for digest in digests if self.ledger.arguments(digest) == arguments}
-        matching = [(entry, claim, holds) for entry, claim, holds in claims if claim.arguments in same]
+                    if claim.stack == self.stack and (stored := arguments_of(claim.arguments)) is not None:
+                        index[*claim.claimant, _path_in(stored)].append((stored, entry, claim, holds))
+        arguments, calls = portable_arguments(args), self._claims[machine].get((*claimant, _path_in(args)), ())
+        matching = [(entry, claim, holds) for stored, entry, claim, holds in calls if stored == arguments]
         if not all(holds and _is_reliable(entry) for entry, _, holds in matching):
             return ()
         return tuple(_unchanged_resource(entry) for entry, claim, _ in matching if not claim.implied)
+
+
+def _path_in(args: ModuleOptions) -> str:
+    """Return what tells apart the many calls that copy a tree."""
+    return str(args.get("dest") or args.get("path"))
 
 
 def _is_reliable(entry: LedgerEntry) -> bool:
