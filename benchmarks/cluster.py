@@ -111,7 +111,7 @@ def distant(cluster: LocalCluster, fleet: Path, runs: int) -> None:
     cluster.wait_for_workers()
     tasks = fleet.read_text().count("ansible_host=") * W1_TASKS
     words = ("-i", str(fleet), str(W1), "-e", '{"work": "/tmp/w1/{{ inventory_hostname }}"}')
-    near = ("-e", f"ansible_port={NEAR_PORT}")
+    near = ("-e", f"ansible_port={NEAR_PORT} ansible_ssh_extra_args='-o HostKeyAlias={{{{ inventory_hostname }}}}'")
     measure(cluster.directory, "local", *words, *near)
     contestants = {"local": ("local", *words), "cluster": (cluster.url, *words, *near)}
     rows = [{name: measure(cluster.directory, *call) for name, call in contestants.items()} for _ in range(runs)]
