@@ -130,7 +130,7 @@ def run_round(session: str, number: int, data: str, confirmed: int) -> str | Non
     return _answer(session, number, data, confirmed)
 
 
-@app.task(name="pyplay.collect", resultrepr_maxsize=16)
+@app.task(name="pyplay.collect", send_events=False)  # on Redis, events hold up the next task for a round trip
 def collect(session: str, number: int, data: str, confirmed: int) -> str | None:
     """Deliver any other messages, such as files, and return the session's next ones."""
     return _answer(session, number, data, confirmed)

@@ -55,6 +55,7 @@ class ControllerView(inputs.InputView):
         self._peer, self._own, self._store = peer, inputs.InputView(), store
         self._installation = (f"{os.path.dirname(pyplay.__file__)}/", f"{builtin_directory()}/")  # noqa: PTH120  # text
         self._small_files: dict[str, bytes] = {}  # by SHA-256
+        self.setup_replies: dict[bytes, bytes] = {}  # see `NotingView`
         self.forget()
 
     def follow(self, own: inputs.InputView) -> None:
@@ -77,8 +78,11 @@ class ControllerView(inputs.InputView):
             self.forget()
         question, replies = (self.circumstances(), function, *args), self._replies
         if (key := dumps(question)) not in replies:
-            replies[key] = self._peer.call(self._peer.root.call.request(*question)).result()
+            replies[key] = self.setup_replies.get(key) or self._ask(question)
         return outcome_of(replies[key])
+
+    def _ask(self, question: tuple[Any, ...]) -> bytes:
+        return self._peer.call(self._peer.root.call.request(*question)).result()
 
     def create_on_controller(self, factory: Callable[..., T], *args: Any) -> T:
         """See `InputView`."""
@@ -221,6 +225,28 @@ def _plain(path: inputs.StrPath) -> str:
 # The rest runs on the controller.
 
 
+def _noted(replies: dict[bytes, bytes], question: tuple[Any, ...], answer: Callable[[], T]) -> T:
+    """Return `answer()`, and add it to `replies` as a `ControllerView` would have cached it. Raises OSError."""
+    key = dumps((nullcontext, *question))
+    try:
+        replies[key] = dumps((value := answer(), None))
+    except OSError as error:
+        replies[key] = dumps((None, error))
+        raise
+    return value
+
+
+class NotingView(inputs.InputView):
+    """Notes the `replies` about paths while a relay is set up. Its session would ask the same, one by one."""
+
+    def __init__(self) -> None:
+        self.replies: dict[bytes, bytes] = {}
+
+    def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
+        """See `InputView`."""
+        return _noted(self.replies, (_query_path, function, _plain(path)), lambda: function(path))
+
+
 class SourceForecast:
     """Answers in advance what one session would ask about the file that a task names as `src`."""
 
@@ -232,13 +258,7 @@ class SourceForecast:
         replies, small_files = dict[bytes, bytes](), dict[str, bytes]()
 
         def ask(function: Callable[..., T], *args: Any) -> T:
-            key = dumps((nullcontext, function, *args))
-            try:
-                replies[key] = dumps((value := function(*args), None))
-            except OSError as error:
-                replies[key] = dumps((None, error))
-                raise
-            return value
+            return _noted(replies, (function, *args), lambda: function(*args))
 
         src = task.args.get("src") if traits_of(task.resolved_action).name in ("copy", "template") else None
         is_read = isinstance(src, str) and not (is_template(src) or task.when or "remote_src" in task.args)

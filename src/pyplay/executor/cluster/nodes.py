@@ -57,8 +57,8 @@ def find_nodes(
                 raise OptionsError.of("executor", f"cannot reach the cluster's server at {server}: {error}") from None
             time.sleep(_QUIET_SECONDS)
             continue
-        served = {zone for _, reply in replies for zone in reply.get("zones", ())}
-        if (replies and served.issuperset(zones)) or time.monotonic() > deadline:
+        served = {zone for _, reply in replies if not _why_unfit(reply, run) for zone in reply["zones"]}
+        if (served and served.issuperset(zones)) or time.monotonic() > deadline:
             break
         quiet = min(2 * quiet, server.interval)
     nodes: list[Node] = []

@@ -21,7 +21,7 @@ from pyplay.contract.executor import Notice
 from pyplay.diagnostics.model import Severity
 from pyplay.executor.cluster import tunnels
 from pyplay.executor.cluster.calls import Peer, Shared, dumps, reduce_vault
-from pyplay.executor.cluster.files import SourceForecast
+from pyplay.executor.cluster.files import NotingView, SourceForecast
 from pyplay.executor.cluster.lookups import LookupService
 from pyplay.executor.cluster.requests import Requests
 from pyplay.executor.cluster.variable_feed import HOLDS_VAULT, VariableFeed, without_variables
@@ -62,7 +62,10 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
     inputs.view().take_records()  # the controller already has them
     # A plan's mode would check each lookup a second time.
     planned, log = is_planned(worker_inputs.options), fds[0]
+    noting = NotingView()
+    view = inputs.install(inputs.view() if planned else noting)
     setup = setup_of(replace(worker_inputs, mode=PLAIN_MODE) if planned else worker_inputs, log)
+    inputs.install(view)
 
     def run(channel: socket.socket) -> None:
         if not (size := int.from_bytes(channel.recv(4, socket.MSG_WAITALL))):
@@ -75,7 +78,7 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
         else:
             feed = VariableFeed(setup, log, worker_inputs.roles.values())
             relay = partial(Relay, setup, node, feed, Requests(server, node, session))
-            asyncio.run(_relay(channel, relay, worker_inputs))
+            asyncio.run(_relay(channel, relay, worker_inputs, noting.replies))
 
     return run
 
@@ -94,10 +97,10 @@ def _time_zone() -> str | bytes:
     return "UTC"
 
 
-async def _relay(channel: socket.socket, new: Callable[..., Relay], worker_inputs: WorkerInputs) -> None:
+async def _relay(channel: socket.socket, new: Callable[..., Relay], *for_session: Any) -> None:
     reader, writer = await asyncio.open_unix_connection(sock=channel)
     relay = new(writer)
-    relay.connect(worker_inputs)
+    relay.connect(*for_session)
     for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
         if signal.getsignal(number) != signal.SIG_IGN:
             asyncio.get_running_loop().add_signal_handler(number, relay.terminate)
@@ -175,7 +178,7 @@ class Relay:
                 pass
         self._worker.deliver.cast(variables + frame(payload), *files)
 
-    def connect(self, run: WorkerInputs) -> None:
+    def connect(self, run: WorkerInputs, setup_replies: dict[bytes, bytes]) -> None:
         """Open the session, and send it the run without the variables of hosts, and without passwords."""
         bare = replace(
             run,
@@ -187,7 +190,7 @@ class Relay:
         )
         lookups = Shared(LookupService(self._setup, self._in_thread, self._feed.catch_up))
         feed = Shared(self._feed, has_cache=self._setup.variables.store.cache is not None)
-        self._worker.begin.cast(dumps(bare), _time_zone(), lookups, feed)
+        self._worker.begin.cast(dumps(bare), setup_replies, _time_zone(), lookups, feed)
         self.requests.start(self._peer.take, lambda reason: (self._peer.fail(reason), self._soon(self._end, reason)))
 
     def _send(self, message: bytes) -> None:

@@ -87,7 +87,9 @@ class Session:
             self._peer.root.forward.cast(frame(codec.encode([Bug("; ".join(describe_crash(error)))])))
         self._responses.close()
 
-    def _set_up(self, pickled: bytes, time_zone: str | bytes, lookups: Any, feed: Any) -> WorkerSetup:
+    def _set_up(
+        self, pickled: bytes, replies: dict[bytes, bytes], time_zone: str | bytes, lookups: Any, feed: Any
+    ) -> WorkerSetup:
         run: WorkerInputs = pickle.loads(pickled)  # noqa: S301  # see `calls`
         (view := self._view).follow(run.view)
         counterparts["settings"] = run.settings
@@ -103,7 +105,9 @@ class Session:
                 feed, run.inventory, plays, run.settings, run.extra_vars, run.options, store, environment=environment
             )
 
+        view.setup_replies = replies
         setup = setup_of(run, variables, partial(ForwardedLookups, lookups, view), self._secrets)
+        view.setup_replies = {}
         own_key = os.environ.get("PYPLAY_WORKER_KEY", "")
         setup.transport = partial(WorkerConnector, self._peer.root, view.forget, own_key)
         setup.before_call = self._responses.check_lease
@@ -132,7 +136,7 @@ class Session:
             shutil.rmtree(self._store, ignore_errors=True)
 
     def begin(self, *arguments: Any) -> None:
-        """Start the worker with its pickled inputs, the time zone, a `LookupService` and a `VariableFeed`."""
+        """Start the worker with the run and the relay's services, which `_set_up` takes."""
         self._begun.set_result(arguments)
 
     def mask(self, texts: Sequence[str]) -> None:
