@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.contract.messages import Round
+from pyplay.source.shapes import ResultView, is_list
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -43,3 +44,9 @@ class ComparisonRound(Round):
     machines: frozenset[str] = frozenset()
     left_out: frozenset[tuple[str, ResourceId]] = frozenset()
     found: tuple[str, ...] = ()
+
+
+def commands_in(result: ResultView) -> list[str]:
+    """Return the commands that the module of a network device has sent, or predicts."""
+    commands: Any = result.get("commands") or result.get("updates")
+    return [str(command) for command in commands] if result.get("changed") and is_list(commands) else []

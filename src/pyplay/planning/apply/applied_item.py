@@ -20,7 +20,7 @@ from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.resources.model import text_digest
 from pyplay.planning.apply.deviations import difference_line
-from pyplay.planning.apply.device_commands import changed_commands, configures_device
+from pyplay.planning.apply.device_commands import changed_commands, configures_device, noting_unplanned
 from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
 from pyplay.planning.apply.rereads import ReadTrail, Reread, explanation, reread_of, source_of
 from pyplay.planning.model.removals import RemovalAnswer, Status
@@ -199,7 +199,8 @@ class AppliedItem:
                 raise _contradiction(lines)
         self._planned_step = self._reference = step
         self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
-        return await proceed(call)
+        result = await proceed(call)
+        return noting_unplanned(step, result) if configures_device(step) else result
 
     async def _remove_replaced(self, step: Step) -> Step:
         """Remove the resources that `step` replaces, and return the step to check the item against.

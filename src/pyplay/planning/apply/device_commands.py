@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
 from typing import TYPE_CHECKING
 
-from pyplay.contract.comparison import COMMANDS
+from pyplay.contract.comparison import COMMANDS, commands_in
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from pyplay.planning.model.steps import Step
+    from pyplay.source.shapes import Result
     from pyplay.tasks.context import RemoteRequest, TaskContext
 
 _MAX_SHOWN = 10  # commands of each side
@@ -35,11 +39,24 @@ async def changed_commands(step: Step, context: TaskContext, request: RemoteRequ
         return []
     if old == new or step.private or request.task.diff not in (None, True):
         return [f"'{step.name}' would not make the planned changes to the device"]
-    mask = request.templar.environment.secrets.mask
+    shared = len(list(takewhile(lambda pair: pair[0] == pair[1], zip(old, new, strict=False))))
+    start, mask = max(0, shared - 1), request.templar.environment.secrets.mask  # with the line that may name a section
     return [
         f"'{step.name}' would send other commands than planned",
-        *(
-            f"  {side}: {mask('; '.join(commands[:_MAX_SHOWN])) or 'none'}{' …' if commands[_MAX_SHOWN:] else ''}"
-            for side, commands in (("in the plan", old), ("now", new))
-        ),
+        f"  in the plan: {mask(_listed(old, start))}",
+        f"  now: {mask(_listed(new, start))}",
     ]
+
+
+def noting_unplanned(step: Step, result: Result) -> Result:
+    """Return the `result` of an unsettled `step`, with a warning if it has sent commands beyond the plan."""
+    planned = set(step.diffs[-1][COMMANDS])
+    if not (more := [command for command in commands_in(result) if command not in planned]):
+        return result
+    warning = f"after earlier changes, it has sent commands that were not planned (--strict stops): {_listed(more)}"
+    return result | {"warnings": [*result.get("warnings", ()), warning]}
+
+
+def _listed(commands: Sequence[str], start: int = 0) -> str:
+    end = start + _MAX_SHOWN
+    return "; ".join([*["…"] * bool(start), *commands[start:end], *["…"] * bool(commands[end:])]) or "none"

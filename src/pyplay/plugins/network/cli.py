@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 import time
 from typing import TYPE_CHECKING, Any
 
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
 _WINDOW, _OVERLAP = 1024, 256
 """The bytes that one search covers. The collections' patterns take quadratic time, and no thread runs meanwhile."""
 _BYTES_PER_PAUSE_SECOND = 100 << 20
+_RESTART = re.compile(rb"\s*(?:/?(?:admin|execute|request|system) )*(?:reload|reboot|restart|halt)\b")
 
 
 class Shell:
@@ -137,13 +139,13 @@ class CliConnection:
             self.link.fail(str(error))
 
     def receive(self, command: bytes | None = None, *args: Any, **kwargs: Any) -> Any:
-        """Return the answer to `command`. After a confirmed command, such as `reload`, the device may hang up."""
+        """Return the answer to `command`. The device may hang up once it is confirmed that it shall restart."""
         shell = self.ssh_type_conn
         shell.expect(command or b"")
         try:
             return super().receive(command, *args, **kwargs)
         except SessionLost:
-            if self.link.was_closed and self._matched_cmd_prompt:
+            if self.link.was_closed and self._matched_cmd_prompt and _RESTART.match(shell.command):
                 return b""
             raise
         finally:

@@ -6,7 +6,7 @@ import asyncio
 import io
 import re
 import shlex
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from dataclasses import field
 from functools import cache, partial
 from importlib.util import find_spec
@@ -15,14 +15,15 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from pyplay.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.collection_homes import home_hint
-from pyplay.contract.comparison import COMMANDS
+from pyplay.contract.comparison import COMMANDS, commands_in
 from pyplay.diagnostics.errors import HostUnreachable, OptionsError
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.isolation.threads import ThreadError
 from pyplay.plugins.network.importing import PrivateImporter
 from pyplay.plugins.network.link import Link
 from pyplay.plugins.network.loading import DevicePlugins
-from pyplay.plugins.network.modules import commands_in, is_for_devices, only_shows, run_module, unchecked_commands
+from pyplay.plugins.network.modules import is_for_devices, run_module
+from pyplay.plugins.network.probing import NetconfProbe, WouldWrite, keep_named_backup, only_shows, unchecked_commands
 from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.sanitizer import add_deprecators
@@ -180,6 +181,11 @@ def _login(
     )
 
 
+def _not_probed(commands: list[str], args: ModuleOptions) -> Result:
+    """Return the result of a call that a plan only lists."""
+    return {"skipped": True, "diff": [{"prepared": "\n".join([*commands, _NO_UNDO])}] * args["_ansible_diff"]}
+
+
 class Device:
     """One call's access to its device. Implements `tasks.remote.Device`.
 
@@ -230,14 +236,21 @@ class Device:
             raise ActionRefused("a task on a network device cannot have `poll: 0`, because it needs the only session")
         is_probe = terms is not None and args["_ansible_check_mode"]
         if terms and terms.get("measure") and is_probe and (unchecked := unchecked_commands(file.name, args)):
-            return {"skipped": True, "diff": [{"prepared": "\n".join([*unchecked, _NO_UNDO])}] * args["_ansible_diff"]}
+            return _not_probed(unchecked, args)
 
         def work(session: Session) -> Any:
-            socket = SocketPath(self.route.host, partial(session.answer, self._options))
             keep_secret = partial(self._secrets.add, derived=True)
-            return run_module(self.importer(), file, {**args, "_ansible_socket": socket}, printed, keep_secret)
+            plain, is_guarded = partial(session.answer, self._options), is_probe and self.file.name.endswith("netconf")
+            try:
+                with NetconfProbe(plain) if is_guarded else nullcontext(plain) as answer:
+                    socket = SocketPath(self.route.host, answer)
+                    return run_module(self.importer(), file, {**args, "_ansible_socket": socket}, printed, keep_secret)
+            except WouldWrite as write:
+                return write
 
-        result = await self._accept(await self._in_session(work, printed))
+        if isinstance(ended := await self._in_session(work, printed), WouldWrite):
+            return _not_probed([str(ended)], args)
+        result = await self._accept(ended)
         add_deprecators(result.get("deprecations", []), file.name)
         commands, diff = commands_in(result), result.get("diff")
         if args["_ansible_diff"] and commands and not (any(diff.values()) if is_map(diff) else diff):
@@ -246,6 +259,8 @@ class Device:
             note = {"prepared": _NO_UNDO} if terms and terms.get("measure") and result.get("changed") else {}
             result["diff"] = [*([diff] if is_map(diff) else diff or ()), {COMMANDS: commands, **note}]
         return result | {NO_JOB_KEY: True} if background else result
+
+    keep_named_backup = staticmethod(keep_named_backup)
 
     @staticmethod
     def only_reads(method: str, kwargs: JsonObject) -> bool:

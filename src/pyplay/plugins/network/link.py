@@ -47,7 +47,7 @@ class Link:
         self._tasks: set[asyncio.Task[Any]] = set()
         self._arrived: SimpleQueue[bytes] = SimpleQueue()
         self._seconds = self._deadline = 0.0
-        self._size, self._tail = 0, b""
+        self._size, self._tail, self._has_terminal = 0, b"", False
         self.failure, self.was_closed = "", False
 
     def allow(self, seconds: float) -> None:
@@ -69,7 +69,7 @@ class Link:
 
     def _timeout_advice(self) -> str:
         line = self._tail.strip().rpartition(b"\n")[2].strip()
-        if not line or len(line) > _MAX_SHOWN:
+        if not line or len(line) > _MAX_SHOWN or not self._has_terminal:
             return "If the device needs longer, raise ansible_command_timeout"
         if any(pager in line.lower() for pager in _PAGERS):
             advice = "That is a pager: turn it off on the device, and check ansible_network_os"
@@ -93,6 +93,7 @@ class Link:
             self._process, self._arrived = await connection.start(argv, pty=pty), SimpleQueue()
             self._tasks.add(asyncio.create_task(self._receive(self._process)))
 
+        self._has_terminal = pty
         self.with_connection(start)
         self.allow(self._seconds)
 

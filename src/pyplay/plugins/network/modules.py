@@ -1,4 +1,4 @@
-"""Run a device's module in a thread of the worker, and describe the commands that it sends."""
+"""Run a device's module in a thread of the worker."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError a
 from pyplay.plugins.network.importing import BASIC
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
-from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     import io
@@ -25,7 +24,6 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import ModuleOptions, Result
 
 _USES_CONNECTION = re.compile(rb"module_utils\.(connection|network)\b")
-_READING_RPCS = ("get", "get-config", "get-schema")
 
 
 def is_for_devices(file: ModuleFile, collections: Collections) -> bool:
@@ -75,26 +73,3 @@ def _as_text(message: str) -> str:
         if message.startswith(("b'", 'b"')) and isinstance(data := ast.literal_eval(message), bytes):
             return data.decode("utf-8", "replace")
     return message
-
-
-def unchecked_commands(module: str, args: ModuleOptions) -> list[str]:
-    """Return what a `*_command` or `*_rpc` module would send, unless all of it only reads.
-
-    Their check mode predicts nothing: they leave such a command out, or fail, or even send it.
-    """
-    if module.endswith("_rpc"):
-        return [] if args.get("rpc") in _READING_RPCS else [str(args.get("rpc"))]
-    given: Any = (args.get("commands") or args.get("command") or []) if module.endswith("_command") else []
-    commands = [str(each.get("command") if is_map(each) else each) for each in (given if is_list(given) else [given])]
-    return [] if all(map(only_shows, commands)) else commands
-
-
-def only_shows(command: str) -> bool:
-    """Whether `command` is one that the collections run even in check mode."""
-    return command.startswith("show") and "\n" not in command.strip()
-
-
-def commands_in(result: Result) -> list[str]:
-    """Return the commands that a module has sent, or predicts."""
-    commands: Any = result.get("commands") or result.get("updates")
-    return [str(command) for command in commands] if result.get("changed") and is_list(commands) else []

@@ -1,0 +1,98 @@
+"""A plan changes neither a device nor its backups, and an apply tells what it sends beyond the plan."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from contextlib import suppress
+
+import pytest
+from devices import Shell
+
+from pyplay.plugins.network.probing import only_shows
+
+
+@pytest.mark.parametrize(
+    "command", ["show version", "show run | i ntp|logging", "show run|sec bgp", "show conf | display set | match x"]
+)
+def test_a_filtered_show_only_reads(command):
+    assert only_shows(command)
+
+
+@pytest.mark.parametrize(
+    "rest",
+    [" | redirect flash:a", "|tee a", " | a flash:a", " | match x | save a", " > bootflash:a", " ; reload", "\rreload"],
+)
+def test_a_show_that_writes_or_goes_on_does_not_only_read(rest):
+    assert not only_shows(f"show run{rest}")
+
+
+class Datastores(Shell):
+    """NETCONF 1.0 with a candidate and a writable running configuration. It notes each operation."""
+
+    async def serve(self):
+        base = "urn:ietf:params:netconf:"
+        space = 'xmlns="urn:ietf:params:xml:ns:netconf:base:1.0"'
+        names = ("base:1.0", "capability:candidate:1.0", "capability:writable-running:1.0")
+        offer = "".join(f"<capability>{base}{name}</capability>" for name in names)
+        self.write(f"<hello {space}><capabilities>{offer}</capabilities><session-id>1</session-id></hello>]]>]]>")
+        with suppress(asyncio.IncompleteReadError, OSError):
+            while request := await self.process.stdin.readuntil("]]>]]>"):
+                if rpc := re.search(r'(message-id="[^"]*")[^>]*><(?:\w+:)?([\w-]+)', request):
+                    self.switch.heard.append(rpc[2])
+                    body = "<data><a/></data>" if rpc[2] == "get-config" else "<ok/>"
+                    self.write(f"<rpc-reply {space} {rpc[1]}>{body}</rpc-reply>]]>]]>")
+        self.process.exit(0)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("options", "planned"), [("target: running", []), ("commit: false", ["edit-config", "discard-changes"])]
+)
+def test_a_plan_leaves_no_netconf_edit_and_the_apply_makes_it(rack, options, planned):
+    device = rack.add(shell=Datastores, connection="netconf", network_os=None, become=None)
+    rack.write(f"- ansible.netcommon.netconf_config: {{content: '<config><b/></config>', {options}}}")
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    assert [name for name in device.heard if name in ("edit-config", "discard-changes", "commit")] == planned
+    rack.run("apply", "site.plan")
+    assert [name for name in device.heard if name in ("edit-config", "discard-changes")][-1] == "edit-config"
+
+
+@pytest.mark.long
+def test_only_the_apply_replaces_a_named_backup(rack):
+    rack.add()
+    rack.pyplay.write({"backup/good.cfg": "the last good one"})
+    rack.write(
+        "- cisco.ios.ios_config: {lines: [logging host one], backup: true, backup_options: {filename: good.cfg}}"
+    )
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    assert (rack.pyplay.root / "backup/good.cfg").read_text() == "the last good one"
+    rack.run("apply", "site.plan")
+    assert "hostname sw1" in (rack.pyplay.root / "backup/good.cfg").read_text()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("strict", [False, True])
+def test_commands_that_an_earlier_task_makes_necessary_are_named_or_stop_a_strict_apply(rack, strict):
+    switch = rack.add()
+    rack.write("""
+        - cisco.ios.ios_config: {lines: [shutdown], parents: interface GigabitEthernet1}
+        - cisco.ios.ios_interfaces: {config: [{name: GigabitEthernet1, enabled: true}]}
+    """)
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    assert "no shutdown" in rack.run("apply", "site.plan", *["--strict"] * strict, code=6 * strict)
+    assert ("no shutdown" in switch.heard) is not strict
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("command", "code"), [("reload", 0), ("copy tftp: flash:", 2)])
+def test_a_hang_up_after_an_answered_question_is_a_success_only_for_a_restart(rack, command, code):
+    async def hang_up(shell):
+        await shell.ask("Proceed? [confirm]")
+        raise EOFError
+
+    rack.add().answers[command] = hang_up
+    output = rack.play(
+        f"- ansible.netcommon.cli_command: {{command: '{command}', prompt: confirm, answer: y}}", code=code
+    )
+    assert ("may have run" in output) is bool(code)
