@@ -121,6 +121,24 @@ def test_an_apply_that_is_cut_short_in_a_loop_owns_the_files_that_it_made(pyplay
     on_a_host(pyplay, check)
 
 
+@pytest.mark.long
+def test_an_interrupted_loop_is_reported_as_partly_applied_and_can_be_undone(pyplay):
+    root = pyplay.root
+    validate = f"sh -c 'test $0 = a && exit; touch {root}/began; {shell_wait(root / 'go')}; exit 1' {{{{ item }}}} %s"
+    task = {"name": "Write", "copy": {"dest": "{{ item }}", "content": "x", "validate": validate}, "loop": ["a", "b"]}
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])})
+    argv = [sys.executable, "-m", "pyplay", "apply", "site.yml", "--auto-approve"]
+    streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with subprocess.Popen(argv, cwd=root, env=pyplay.environ, start_new_session=True, text=True, **streams) as apply:
+        assert wait_until((root / "began").exists)
+        os.killpg(apply.pid, signal.SIGINT)
+        said = apply.communicate()[0]
+    (root / "go").touch()
+    assert ("Perhaps partly applied on localhost: Write" in said, "Applied:" in said) == (True, False), said
+    assert (root / "a").exists()
+    assert (pyplay("undo", "last", "--auto-approve").code, (root / "a").exists()) == (0, False)
+
+
 def test_a_call_into_a_lost_connection_claims_nothing_new(pyplay):
     root = pyplay.root
     # The validator runs within the call, after the intent was written.

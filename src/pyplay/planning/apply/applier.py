@@ -91,10 +91,12 @@ class Applier(Observer):
         self.contradicted: dict[str, TaskResult] = {}
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
+        self._unanswered: set[tuple[str, str]] = set()  # by host and address, the tasks whose outcome is unknown
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
         del iterator
+        self._unanswered.update((host, task.address) for work in rounds for host in work.hosts)
         return self._first_check.rounds(task, rounds) or self.unplanned.rounds(task, rounds)
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
@@ -143,6 +145,8 @@ class Applier(Observer):
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Count the steps of a result."""
         del iterator
+        if not result.in_doubt:
+            self._unanswered.discard((result.host, task.address))
         self.unplanned.result_received(task, result)
         if not _only_reads(task):
             self.has_acted |= _may_have_acted(task, result)
@@ -211,6 +215,11 @@ class Applier(Observer):
     def has_missed_changes(self, host: str) -> bool:
         """Whether the plan has a change for `host` that the apply has not made."""
         return any(step.verdict is Verdict.CHANGE for step in self.not_applied(host))
+
+    def cut_off(self, host: str) -> list[Step]:
+        """Return those of the steps `not_applied` whose task was sent to `host`, and not answered."""
+        tasks = {stable_address(address) for other, address in self._unanswered if other == host}
+        return [step for step in self.not_applied(host) if stable_address(step.address) in tasks] if tasks else []
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not reach."""

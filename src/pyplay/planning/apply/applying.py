@@ -20,7 +20,7 @@ from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.with_ledger import record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.model.steps import HostStatus, Plan
+from pyplay.planning.model.steps import HostStatus, Plan, Step
 from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
@@ -127,9 +127,15 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
         last = result.result.get("results", [result.result])[-1]
         yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
+    is_complete = True
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
-            yield f"Not applied on {host}: {_format_task_names([step.title or step.name for step in steps])}"
+            if cut_off := applier.cut_off(host):
+                is_complete = False
+                yield f"Perhaps partly applied on {host}: {_format_task_names(cut_off)}; a new plan shows what is left"
+            begun = {step.address for step in cut_off}
+            if steps := [step for step in steps if step.address not in begun]:
+                yield f"Not applied on {host}: {_format_task_names(steps)}"
     for host, names in applier.unplanned.changes.items():
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     counts = {verb: sum(applier.changes[change] for change in changes) for verb, changes in _CHANGES_BY_VERB.items()}
@@ -137,11 +143,13 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     counts |= {"created": max(0, counts["created"] - replaced), "replaced": counts["replaced"] + replaced}
     failed = f" ({applier.failed_actions} failed)" if applier.failed_actions else ""
     changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count) or "no changes"
-    yield f"Applied: {changes}" + (f"; {pluralize(applier.actions, 'action')}{failed}." if applier.actions else ".")
+    yield f"Applied{'' if is_complete else ' apart from that'}: {changes}" + (
+        f"; {pluralize(applier.actions, 'action')}{failed}." if applier.actions else "."
+    )
 
 
-def _format_task_names(tasks: Sequence[str]) -> str:
-    names = list(dict.fromkeys(tasks))
+def _format_task_names(steps: Sequence[Step]) -> str:
+    names = list(dict.fromkeys(step.title or step.name for step in steps))
     return ", ".join(names[:_MAX_NAMED_TASKS]) + (
         f" and {pluralize(len(names) - _MAX_NAMED_TASKS, 'more task')}" if names[_MAX_NAMED_TASKS:] else ""
     )

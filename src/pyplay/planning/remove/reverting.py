@@ -140,8 +140,8 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
         stack = apply_moves(run.body["stack"], "stack", moves)
         if name == "last":
             check_own_run(project, ledger, run, stack)
+        _recover(project, ledger, stack)  # only then are the changes of an interrupted run known
         check_can_be_undone(ledger, run, is_last=name == "last")
-        _recover(project, ledger, stack)
         changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         remover = Remover(project, console, ledger, changes.entry_after_undo)
         with _lock_scopes(remover, changes.scopes, stack, "undo", takes=not request.check) as covered:
