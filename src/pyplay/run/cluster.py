@@ -11,11 +11,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.engine.render import Renderer
-from pyplay.executor.cluster.zones import DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
+from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.report.shown import join_names
 from pyplay.run.variables import LazyVariables
 from pyplay.source.inputs import view
+from pyplay.tasks.loops import evaluate_loop, has_loop
+from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -28,6 +30,7 @@ if TYPE_CHECKING:
     from pyplay.executor.zygote import Zygote
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
+    from pyplay.templating.templar import Templar
 
 _MAX_NAMED_HOSTS = 3
 
@@ -105,12 +108,18 @@ class _Zones:
         variables = self._project.new_variables(list(self._known))
         # No lookup runs here, since it may have an effect.
         variables.environment = self._project.installed.new_environment(guard_lookups=lambda _: {})  # pyright: ignore[reportUnknownLambdaType]
-        delegations = {(task.play_id, str(task.delegate_to)): task for task in tasks if task.delegate_to}
+        delegations = {
+            (task.play_id, str(task.delegate_to), str(task.loop)): task for task in tasks if task.delegate_to
+        }
         for play, hosts in self._known.items():
             for task, host in product([task for task in delegations.values() if task.play_id == play.id], hosts):
-                with suppress(AuthorError, KeyError), view().live():  # it may depend on the run, or be no host of ours
-                    zone = self.of(str(Renderer(variables, play).value(task.delegate_to, host, task)), play)
-                    zones[host] |= {zone or DEFAULT_ZONE} - {DEFAULT_ZONE}
+                try:
+                    with view().live():
+                        for delegate in _delegates(task, variables.templar(host, play, task)):
+                            with suppress(KeyError):  # it may be no host of ours
+                                zones[host] |= {self.of(delegate, play) or DEFAULT_ZONE} - {DEFAULT_ZONE}
+                except AuthorError:  # it depends on the run
+                    zones[host] |= {ANY_ZONE}
         return zones
 
     def check_served(self, server: Server, nodes: Sequence[Node]) -> None:
@@ -126,3 +135,10 @@ class _Zones:
                 problems.append(Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint))
         if problems:
             raise OptionsError(problems)
+
+
+def _delegates(task: Task, templar: Templar) -> set[str]:
+    """Return the delegates of `task`, for all items of its loop. Raises AuthorError."""
+    depends_on_item = has_loop(task) and has_template(str(task.delegate_to))
+    items = evaluate_loop(task, templar).variables() if depends_on_item else [dict[str, Any]()]
+    return {str(templar.with_vars(item).resolve(task.delegate_to)) for item in items}

@@ -159,8 +159,9 @@ def test_workers_of_the_same_name_do_not_both_run_a_task(run, cluster, tmp_path_
 
 
 @pytest.mark.long
-def test_a_host_goes_to_a_worker_that_also_serves_its_delegate(run):
-    tasks = [{"command": "pwd", "delegate_to": name} for name in ("demo2", "{{ other }}")]
+@pytest.mark.parametrize("named", [("demo2", "{{ other }}"), ()])
+def test_a_host_goes_to_a_worker_that_also_serves_its_delegate(run, named):
+    tasks = [{"command": "pwd", "delegate_to": name} for name in named]
     tasks.append({"command": "pwd", "delegate_to": "{{ item }}", "loop": ["demo2"]})
     run.write({"site.yml": play(*tasks, hosts="demo1"), "host_vars/demo2.yml": WEST})
     done = run("site.yml", "-e", "other=demo2")

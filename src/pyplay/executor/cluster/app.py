@@ -16,6 +16,7 @@ import threading
 from base64 import b64decode, b64encode
 from contextlib import suppress
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from celery import signals
@@ -168,6 +169,8 @@ def prepare(sender: Any, **_: Any) -> None:
     global _sessions  # noqa: PLW0603  # other commands of Celery's load this module, too, and need none
     if app.conf.broker_url != _server.broker_url:
         sys.exit("error: name the server only in PYPLAY_EXECUTOR, not with --broker or CELERY_BROKER_URL")
+    if (key := os.environ.get("PYPLAY_WORKER_KEY")) and not os.access(Path(key).expanduser(), os.R_OK):
+        sys.exit(f"error: cannot read {key}; correct PYPLAY_WORKER_KEY")
     parent = os.environ.get("PYPLAY_WORKER_FILES") or (_MEMORY if os.access(_MEMORY, os.W_OK) else None)
     try:
         _sessions = Sessions(parent)

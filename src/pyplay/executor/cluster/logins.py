@@ -96,7 +96,7 @@ class LoginService:
         if options not in self._jump_hosts and (zone := self._zone_of(options.host)) not in self._zones:
             if zone in (None, DEFAULT_ZONE):
                 raise NeedsSsh("it is in the controller's zone")
-            reason = f"it is in the zone '{zone}', which the worker of the delegating host does not serve"
+            reason = f"it is in the zone '{zone}', which the delegating host's worker lacks in its --queues"
             raise HostUnreachable(options.host, options.address, reason)
         target = await self._credentials.target(options)
         check_worker_can_log_in(options, target)

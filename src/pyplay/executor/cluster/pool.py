@@ -21,7 +21,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.outcome import author_failure
 from pyplay.executor.cluster.calls import counterparts, dumps
 from pyplay.executor.cluster.nodes import find_nodes
-from pyplay.executor.cluster.zones import DEFAULT_ZONE
+from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.wire import Release, RunRound, Unopened
 from pyplay.executor.zygote import Zygote
@@ -157,9 +157,11 @@ class ClusterPool(WorkerPool):
         if is_missing or time.monotonic() > self._stale_at:
             self._find_nodes(zone)
         if key not in self._turns:
-            wanted = {zone, *delegate_zones} - {None} or {DEFAULT_ZONE}
+            wanted = {zone, *delegate_zones} - {None, ANY_ZONE} or {DEFAULT_ZONE}
             fitting = [node for node in self._nodes if wanted.issubset(node.zones)]
-            self._turns[key] = deque(fitting or (node for node in self._nodes if zone in node.zones))
+            fitting = fitting or [node for node in self._nodes if zone in node.zones]
+            most = max((len(node.zones) for node in fitting), default=0) if ANY_ZONE in delegate_zones else 0
+            self._turns[key] = deque(node for node in fitting if len(node.zones) >= most)
         return self._turns[key]
 
     def _find_nodes(self, zone: str | None) -> None:

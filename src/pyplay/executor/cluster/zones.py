@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 ZONE = "pyplay_zone"
 DEFAULT_ZONE = "default"
 """The zone of the controller, and of the hosts and workers that name none."""
+ANY_ZONE = ""
+"""Stands for the zone of a delegate that only the run can name."""
 
 
 def zone_of(host_templar: Templar) -> str:
