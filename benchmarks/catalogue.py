@@ -77,6 +77,7 @@ def workloads(field: Field) -> Iterator[Workload]:
     yield from listings(field)
     yield from thirty_tasks(field)
     yield from plans(field)
+    yield from changes(field)
     yield from other_work(field)
     yield from trees(field)
     yield from accumulations(field)
@@ -149,6 +150,25 @@ def plans(field: Field) -> Iterator[Workload]:
         yield Workload(f"w1-{name}@10", f"W1, warm, 10 hosts: {title}", calls, check, beside="w1-run@10")
 
 
+def changes(field: Field) -> Iterator[Workload]:
+    """Yield runs, plans and applies that change everything: W11 near and far, and W1 on 50 empty hosts."""
+    loop, w11 = generate.new_files(field.directory), "W11, a loop that copies 500 new files"
+    cases = (
+        ("w11", w11, loop, 1, False, 500),
+        ("w11-far", f"{w11}, {ROUND_TRIP} ms away", loop, 1, True, 500),
+        ("w1-cold", "W1, cold, 50 hosts", DIRECTORY / "w1" / "site.yml", 50, False, FILES),
+    )
+    ledger, saved = field.hosts.work / "ledger.db", str(field.directory / "cold.plan")  # emptied with the hosts
+    for name, title, playbook, count, far, files in cases:
+        run, first = field.over_ssh(playbook, count, far=far), f"{name}-run@{count}"
+        done = files_done(field.hosts, count, files)
+        plan = {"pyplay": by.with_ledger(ledger, "plan", "-o", saved, *run["pyplay"].command[3:])}
+        apply = {"pyplay": by.with_ledger(ledger, "apply", saved)}
+        yield Workload(first, f"{title}: a run", run, done, fresh=True)
+        yield Workload(f"{name}-save@{count}", f"{title}: plan -o FILE", plan, says("Saved"), fresh=True, beside=first)
+        yield Workload(f"{name}-apply@{count}", f"{title}: apply FILE", apply, done, beside=first)
+
+
 def other_work(field: Field) -> Iterator[Workload]:
     """Yield W2, W3 and W6."""
     facts = field.over_ssh(DIRECTORY / "facts" / "site.yml", 10, floor="facts", rivals="core mitogen pyinfra")
@@ -168,9 +188,9 @@ def trees(field: Field) -> Iterator[Workload]:
     yield Workload("w9-warm@1", f"{title}, warm; floor: `rsync -rc`", calls, done)
     ledger = field.directory / "w9.db"
     plan = {"pyplay": by.with_ledger(ledger, "plan", "-o", saved, *calls["pyplay"].command[3:])}
-    yield Workload("w9-save@1", "W9, warm: plan -o FILE", plan, says("Saved"), runs=2)
+    yield Workload("w9-save@1", "W9, warm: plan -o FILE", plan, says("Saved"), beside="w9-warm@1")
     apply = {"pyplay": by.with_ledger(ledger, "apply", saved)}
-    yield Workload("w9-apply@1", "W9, warm: apply FILE", apply, answered(1), beside="w9-save@1")
+    yield Workload("w9-apply@1", "W9, warm: apply FILE", apply, answered(1), beside="w9-warm@1")
 
 
 def accumulations(field: Field) -> Iterator[Workload]:
@@ -199,7 +219,7 @@ def pings(field: Field) -> Iterator[Workload]:
         rivals = "core mitogen pyinfra" if count == 50 else "pyinfra" if count > 50 else ""
         calls = field.over_ssh(DIRECTORY / "ping" / "site.yml", count, floor="ping", rivals=rivals)
         title = f"W4, ping, {count} host{'s' * (count > 1)}"
-        yield Workload(f"w4@{count}", title, calls, answered(count), runs=2 if count > 50 else 0)
+        yield Workload(f"w4@{count}", title, calls, answered(count), runs=1 if count > 50 else 0)
 
 
 def says(text: str, times: int = 1) -> Callable[[str], bool]:

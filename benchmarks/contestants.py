@@ -37,6 +37,12 @@ def with_ledger(ledger: Path, *arguments: str) -> Call:
     return Call([sys.executable, "-m", "pyplay", *arguments], environment)
 
 
+def baseline(python: Path, call: Call) -> Call:
+    """Return a `call` of pyplay for the release that is installed beside `python`. It gets a ledger of its own."""
+    ledger = {name: f"{value}.baseline" for name, value in call.environment.items() if name == "PYPLAY_LEDGER_URL"}
+    return Call([str(python), *call.command[1:]], call.environment | ledger, call.first)
+
+
 def ansible(programs: Path, playbook: Path, inventory: Path, forks: int, *words: str) -> Call:
     """Return the call of ansible-core with pipelining."""
     command = [f"{programs}/ansible-playbook", "-f", str(forks), "-i", str(inventory), *words, str(playbook)]

@@ -36,7 +36,7 @@ def forks(hosts: Hosts) -> Table:
 
 
 def rows(table: Mapping[str, list[dict[str, float]]]) -> Iterator[str]:
-    """Yield the table of docs/reference/performance.md: a row for each workload, a column for each number."""
+    """Yield a table with a row for each workload, a column for each number."""
     yield f"| wall s; controller's CPU s (hosts') with `forks` | {' | '.join(map(str, NUMBERS))} |"
     yield "|---|" + "---:|" * len(NUMBERS)
     for title, medians in table.items():

@@ -72,6 +72,18 @@ def tree(directory: Path, *, files: int = 5000) -> Path:
     return _written(directory / "tree.yml", lines)
 
 
+def new_files(directory: Path, *, files: int = 500) -> Path:
+    """W11: a loop that copies small files. Returns the playbook."""
+    (directory / "small").mkdir(exist_ok=True)
+    for n in range(files):
+        _written(directory / "small" / f"f{n}.txt", [f"line of file {n}"] * 40)
+    lines = ["- hosts: all", "  gather_facts: false", "  tasks:"]
+    lines.append('    - ansible.builtin.file: {path: "{{ work }}", state: directory}')
+    lines.append('    - ansible.builtin.copy: {src: "small/f{{ item }}.txt", dest: "{{ work }}/f{{ item }}.txt"}')
+    lines.append(f'      loop: "{{{{ range({files}) | list }}}}"')
+    return _written(directory / "new-files.yml", lines)
+
+
 def accumulation(directory: Path, kind: str, *, items: int = 3000) -> Path:
     """W10: build up a `list` or a `mapping` with `set_fact` in a loop, and show its size. Returns the playbook."""
     value = "acc | default([]) + [item]" if kind == "list" else "acc | default({}) | combine({item: 1})"

@@ -80,6 +80,22 @@ def plan_and_apply(count: int) -> Iterator[Mark]:
     yield Mark(f"{title}: apply : run", 1.2, lambda f: f.over(f"w1-apply@{count}", f"w1-run@{count}", "wall"))
 
 
+def many_changes() -> Iterator[Mark]:
+    """Yield the marks for plans and applies of many files."""
+
+    def far(step: str) -> Mark:
+        return Mark(f"W11, 40 ms away, wall: {step}", 6, lambda f: f.one(f"w11-far-{step}@1", "wall"), unit=" s")
+
+    def over_run(title: str, asked: float, workload: str, run: str) -> Mark:
+        return Mark(f"{title} : run", asked, lambda f: f.over(workload, run, "wall"))
+
+    yield from map(far, ("run", "save", "apply"))
+    yield over_run("W11, wall: apply", 1.3, "w11-apply@1", "w11-run@1")
+    yield over_run("W1, cold, 50 hosts, wall: apply", 1.3, "w1-cold-apply@50", "w1-cold-run@50")
+    yield over_run("W9, warm, wall: plan", 2, "w9-save@1", "w9-warm@1")
+    yield over_run("W9, warm, wall: apply", 2, "w9-apply@1", "w9-warm@1")
+
+
 def accumulation(kind: str) -> Iterator[Mark]:
     """Yield the marks for building up a list or a mapping in a loop."""
     yield Mark(f"W10, {kind}, wall", 3, lambda f: f.one(f"w10-{kind}", "wall"), unit=" s")
@@ -89,7 +105,8 @@ def accumulation(kind: str) -> Iterator[Mark]:
 MARKS = (
     floor("W1, 1 host, wall", 2.5, "w1-warm@1"),
     floor("W1, 10 hosts, wall", 2.0, "w1-warm@10"),
-    floor("W1, 10 hosts 20 ms away, wall", 1.5, "w1-far@10"),
+    floor("W1 ten times over, 10 hosts, wall", 2.0, "w1x10@10"),
+    floor("W1, 10 hosts 40 ms away, wall", 1.5, "w1-far@10"),
     rival("W1, 1 host, wall", "pyinfra", 3, "w1-warm@1"),
     rival("W1, 1 host, wall", "mitogen", 3, "w1-warm@1"),
     rival("W1, 1 host, wall", "ansible-core", 8, "w1-warm@1"),
@@ -107,6 +124,7 @@ MARKS = (
     floor("W3, wall", 2.0, "w3@1"),
     rival("W3, wall", "mitogen", 5, "w3@1"),
     rival("W4, 500 hosts, controller CPU", "pyinfra", 1, "w4@500", "cpu"),
+    rival("W4, 500 hosts, wall", "pyinfra", 1, "w4@500"),
     first_result(500),
     rival("W6, wall", "pyinfra", 1, "w6@1"),
     Mark("W6, peak memory of the controller", 100, lambda f: f.peak("w6@1"), unit=" MB"),
@@ -120,6 +138,7 @@ MARKS = (
         lambda f: f.peak("w8@10000") / 10_000 / (f.peak("w8@1000") / 1000),
     ),
     *plan_and_apply(10),
+    *many_changes(),
     floor("W9, cold, wall", 3, "w9-cold@1"),
     floor("W9, warm, wall", 3, "w9-warm@1"),
     *accumulation("list"),

@@ -1,4 +1,4 @@
-"""The mirror figures of docs/reference/performance.md. DIRECTORY must not exist yet, and is left for inspection.
+"""What installing from a mirror, and building one, cost. DIRECTORY must not exist yet, and is left for inspection.
 
 python benchmarks/mirrors.py versions DIRECTORY 1000 10000
 python benchmarks/mirrors.py install DIRECTORY ANSIBLE_WHEEL ANSIBLE_GALAXY

@@ -1,4 +1,4 @@
-"""Draw how pyplay's cost grows: one panel for each kind of thing, CPU time and memory against their number."""
+"""Draw the chart of docs/reference/performance.md: a panel for each workload, a bar for each tool."""
 
 from __future__ import annotations
 
@@ -8,39 +8,20 @@ import matplotlib as mpl
 from matplotlib.figure import Figure
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Mapping
     from pathlib import Path
 
-    from matplotlib.axes import Axes
 
-COLUMNS = 3
-CPU, MEMORY = "tab:blue", "tab:orange"
-TICKS = (0.1, 0.3, 1, 3, 10), (30, 60, 120)
-
-
-def draw(table: Mapping[str, Sequence[Mapping[str, float]]], path: Path) -> None:
-    """Write the plot (SVG) of a table of growth to `path`; the same figures make the same file."""
-    mpl.rcParams.update({"svg.hashsalt": "growth", "font.size": 8, "svg.fonttype": "none"})
-    rows = -(-len(table) // COLUMNS)
-    figure = Figure(figsize=(9, 2.6 * rows), layout="constrained")
-    panels = figure.subplots(rows, COLUMNS, sharey=True, squeeze=False).flat
-    for (kind, points), axes in zip(table.items(), panels, strict=False):
-        panel(axes, kind, points)
+def draw(table: Mapping[str, Mapping[str, float | None]], path: Path) -> None:
+    """Write the chart (SVG) of seconds by workload and tool to `path`; the same figures make the same file."""
+    mpl.rcParams.update({"svg.hashsalt": "chart", "font.size": 10, "svg.fonttype": "none"})
+    figure = Figure(figsize=(8, 1.8), layout="constrained")
+    for (title, by_tool), axes in zip(table.items(), figure.subplots(1, len(table), squeeze=False).flat, strict=True):
+        seconds = {tool: each for tool, each in by_tool.items() if each is not None}
+        colours = ["tab:blue" if tool == "pyplay" else "darkgrey" for tool in seconds]
+        axes.bar_label(axes.barh(list(seconds), list(seconds.values()), color=colours), fmt="%.1f s", padding=3)
+        axes.set(title=title, xticks=[], xmargin=0.25)
+        axes.invert_yaxis()
+        axes.tick_params(left=False)
+        axes.spines[:].set_visible(False)
     figure.savefig(path, format="svg", metadata={"Date": None})
-
-
-def panel(axes: Axes, kind: str, points: Sequence[Mapping[str, float]]) -> None:
-    """Draw one kind: CPU seconds on the left, MB of the largest process on the right, all axes logarithmic."""
-    sizes = [point["size"] for point in points]
-    axes.loglog(sizes, [point["cpu"] for point in points], "o-", color=CPU, label="CPU s")
-    base, last = points[0]["cpu"], points[-1]
-    each = (last["cpu"] - base) / (last["size"] - points[0]["size"])
-    axes.loglog(sizes, [base + each * (size - sizes[0]) for size in sizes], ":", color=CPU, label="linear")
-    memory = axes.twinx()
-    memory.loglog(sizes, [point["peak_mb"] for point in points], "s-", color=MEMORY, label="MB")
-    for each_axes, ticks, name, color in ((axes, TICKS[0], "CPU s", CPU), (memory, TICKS[1], "peak MB", MEMORY)):
-        each_axes.set_yticks(ticks, [f"{tick:g}" for tick in ticks])
-        each_axes.set_ylim(ticks[0] * 0.8, ticks[-1] * 1.2)
-        each_axes.minorticks_off()
-        each_axes.set_ylabel(name, color=color)
-    axes.set_title(kind)

@@ -1,9 +1,9 @@
-"""Make the tables and plots of docs/reference/performance.md from the figures that `run.py` saved.
+"""Print all figures that `run.py` saved, and put a few of them into docs/reference/performance.md.
 
     python benchmarks/report.py [benchmarks/results.json] [docs/reference/performance.md]
 
-The text between `<!-- NAME: begin -->` and `<!-- NAME: end -->` is replaced for forks, figures and growth.
-The marks are printed. The plots are updated only if matplotlib is installed.
+The text between `<!-- NAME: begin -->` and `<!-- NAME: end -->` is replaced for `tools` and `plans`. The chart is
+updated only if matplotlib is installed.
 """
 
 from __future__ import annotations
@@ -21,10 +21,20 @@ import marks
 from figures import Figures, middle
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 ROOT = Path(__file__).parent.parent
-ORDER = ("floor", "pyplay", "pyinfra", "mitogen", "ansible-core")
+ORDER = ("floor", "pyplay", "baseline", "pyinfra", "mitogen", "ansible-core")
+TOOLS = {"pyplay": "pyplay", "pyinfra": "pyinfra", "mitogen": "Mitogen", "ansible-core": "ansible-core"}
+COMPARED = {"30 tasks, 1 host": "w1-warm@1", "30 tasks, 10 hosts": "w1-warm@10", "`ping`, 500 hosts": "w4@500"}
+CHARTED = ("30 tasks, 1 host", "30 tasks, 10 hosts")
+PLANNED = {
+    "30 tasks, 10 hosts, unchanged": "w1-run@10 w1-save@10 w1-apply@10",
+    "30 tasks, 50 empty hosts": "w1-cold-run@50 w1-cold-save@50 w1-cold-apply@50",
+    "a loop that copies 500 new files": "w11-run@1 w11-save@1 w11-apply@1",
+    "the same, 40 ms away": "w11-far-run@1 w11-far-save@1 w11-far-apply@1",
+    "a tree of 5,000 unchanged files": "w9-warm@1 w9-save@1 w9-apply@1",
+}
 
 
 def lines(kept: Mapping[str, Any]) -> Iterator[str]:
@@ -76,20 +86,34 @@ def put(text: str, name: str, content: str) -> str:
     return updated
 
 
-def main(figures: Path, page: Path) -> None:
-    """Put tables and plots into the page."""
-    kept = json.loads(figures.read_text())
-    print("\n".join(marks.table(Figures(kept))))
-    text = put(page.read_text(), "figures", "\n".join(lines(kept)))
-    if "forks" in kept:
-        text = put(text, "forks", "\n".join(forks.rows(kept["forks"])))
-    if "growth" in kept:
-        text = put(text, "growth", "\n".join(grown(kept["growth"])))
-        if importlib.util.find_spec("matplotlib"):
-            import plots  # noqa: PLC0415 - matplotlib is in the benchmark extra only
+def seconds(kept: Mapping[str, Any], workload: str, who: str = "pyplay") -> float | None:
+    """Return the median wall time of a contestant, or None if it was not measured."""
+    runs = kept["workloads"].get(workload, {}).get("figures", {}).get(who)
+    return middle(runs, "wall") if runs else None
 
-            plots.draw(kept["growth"], page.with_name("growth.svg"))
-    page.write_text(text)
+
+def short_table(columns: Sequence[str], rows: Mapping[str, Iterable[float | None]]) -> str:
+    """Return a table of seconds."""
+    lines = [f"| seconds | {' | '.join(columns)} |", "|---|" + "---:|" * len(columns)]
+    for title, row in rows.items():
+        lines.append(f"| {title} | {' | '.join('' if each is None else f'{each:.1f}' for each in row)} |")
+    return "\n".join(lines)
+
+
+def main(figures: Path, page: Path) -> None:
+    """Print the long tables, and put the short ones and the chart into the page."""
+    kept = json.loads(figures.read_text())
+    tables = lines(kept), forks.rows(kept.get("forks", {})), grown(kept.get("growth", {})), marks.table(Figures(kept))
+    print("\n\n".join("\n".join(table) for table in tables))
+    compared = {title: [seconds(kept, name, who) for who in TOOLS] for title, name in COMPARED.items()}
+    planned = {title: [seconds(kept, name) for name in names.split()] for title, names in PLANNED.items()}
+    text = put(page.read_text(), "tools", short_table(list(TOOLS.values()), compared))
+    page.write_text(put(text, "plans", short_table(("run", "plan", "apply"), planned)))
+    if importlib.util.find_spec("matplotlib"):
+        import plots  # noqa: PLC0415 - matplotlib is in the benchmark extra only
+
+        bars = {title: dict(zip(TOOLS.values(), compared[title], strict=True)) for title in CHARTED}
+        plots.draw(bars, page.with_name("performance.svg"))
 
 
 if __name__ == "__main__":

@@ -6,7 +6,6 @@ The tools run in DIRECTORY, so they read its `ansible.cfg`, `roles` and `collect
 file in it is one. The playbooks really run and change the hosts: use hosts that you can throw away.
 
 A first run of pyplay converges the hosts and is not measured. Then each rival runs once, between the runs of pyplay.
-The table is printed, and with `--page` it replaces the one in that page.
 """
 
 from __future__ import annotations
@@ -20,8 +19,6 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import contestants as by
 from measure import measure_controller
-
-from report import put
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -79,7 +76,7 @@ def main(argv: list[str]) -> None:
     parser.add_argument("-i", "--inventory", type=Path, required=True)
     parser.add_argument("--ansible", type=Path, required=True, help="directory of ansible-playbook")
     parser.add_argument("--rivals", type=Path, help="directory of ansible-playbook with Mitogen")
-    parser.add_argument("--page", type=Path, help="the page whose part `roles` gets the table")
+    parser.add_argument("--baseline", type=Path, help="the Python of another installation of pyplay")
     options = parser.parse_intermixed_args(argv[:end])
     directory: Path = options.directory.resolve()
     playbooks: list[Path] = [directory / each for each in options.playbooks] or sorted(directory.glob("*.yml"))
@@ -91,11 +88,10 @@ def main(argv: list[str]) -> None:
         rivals = {"ansible-core": by.ansible(options.ansible.absolute(), *arguments)}
         if options.rivals:
             rivals["Mitogen"] = by.mitogen(options.rivals.absolute(), *arguments)
+        if options.baseline:
+            rivals["baseline"] = by.baseline(options.baseline.absolute(), by.pyplay(*arguments))
         rows.append(compare(playbook.stem, directory, by.pyplay(*arguments), rivals))
-    text = "\n".join(table(rows, [tool for tool in rows[0].seconds if tool != "pyplay"]))
-    print(text)
-    if options.page:
-        options.page.write_text(put(options.page.read_text(), "roles", text))
+    print("\n".join(table(rows, [tool for tool in rows[0].seconds if tool != "pyplay"])))
 
 
 if __name__ == "__main__":

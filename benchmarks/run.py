@@ -1,12 +1,13 @@
 """Measure pyplay against the floor, and optionally against its rivals, on the same hosts.
 
-    python benchmarks/run.py [--only w1-warm@10 …] [--runs 5] [--ansible BIN] [--rivals BIN]
+    python benchmarks/run.py [--only w1-warm@10 …] [--runs 5] [--ansible BIN] [--rivals BIN] [--baseline PYTHON]
 
 `--ansible` is the directory of ansible-playbook. `--rivals` is that of pyinfra and of ansible-playbook with Mitogen.
 Without them, the rivals keep their previous figures, together with the floor's time from that day.
+`--baseline` is the Python of another installation of pyplay, such as the last release, which then runs in every round.
 
 The floor and pyplay run alternately, and each rival runs once. Every run is checked for having done the work.
-The figures go to `--out` as JSON, from which `report.py` makes the tables of docs/reference/performance.md.
+The figures go to `--out` as JSON, from which `report.py` makes its tables.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ OWN = ("floor", "pyplay")
 Runs = dict[str, list[dict[str, float]]]
 
 
-def run_together(group: Sequence[Workload], hosts: Hosts, runs: int) -> dict[str, Runs]:
+def run_together(group: Sequence[Workload], hosts: Hosts, runs: int, baseline: Path | None) -> dict[str, Runs]:
     """Measure some workloads in interleaved rounds. Rivals run only in the first round."""
     figures: dict[str, Runs] = {workload.name: {} for workload in group}
     for number in range(runs):
@@ -48,6 +49,9 @@ def run_together(group: Sequence[Workload], hosts: Hosts, runs: int) -> dict[str
                 if name in OWN or not number:
                     measured = run_one(workload, name, call, hosts)
                     figures[workload.name].setdefault(name, []).append(measured)
+        for workload in group if baseline else ():
+            measured = run_one(workload, "baseline", by.baseline(baseline, workload.calls["pyplay"]), hosts)
+            figures[workload.name].setdefault("baseline", []).append(measured)
     return figures
 
 
@@ -55,6 +59,7 @@ def run_one(workload: Workload, name: str, call: Call, hosts: Hosts) -> dict[str
     """Measure one run of a contestant. Raises SystemExit if it did not do the work."""
     if workload.fresh:
         shutil.rmtree(hosts.work, ignore_errors=True)
+        hosts.work.mkdir()
     if workload.big:
         (hosts.work / "bench0000").mkdir(parents=True)
         hosts.make_big()
@@ -105,6 +110,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--ansible", type=Path, help="directory of ansible-playbook")
     parser.add_argument("--rivals", type=Path, help="directory of ansible-playbook with Mitogen, and of pyinfra")
+    parser.add_argument("--baseline", type=Path, help="the Python of another installation of pyplay")
     parser.add_argument("--python", default="/usr/bin/python3", help="the hosts' interpreter")
     parser.add_argument("--out", type=Path, default=HERE / "results.json")
     options = parser.parse_args()
@@ -127,7 +133,7 @@ def main() -> None:
         for group in groups:
             if options.only is not None and not any(workload.name in options.only for workload in group):
                 continue
-            figures = run_together(group, hosts, group[0].runs or options.runs)
+            figures = run_together(group, hosts, group[0].runs or options.runs, options.baseline)
             for workload in group:
                 before = kept["workloads"].get(workload.name, {})
                 kept["workloads"][workload.name] = merged(before, workload, figures[workload.name])

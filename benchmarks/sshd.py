@@ -19,7 +19,7 @@ from account import Account
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-ROUND_TRIP = 20
+ROUND_TRIP = 40
 """The round-trip time to the far hosts, in milliseconds."""
 
 BIG = 100 << 20
