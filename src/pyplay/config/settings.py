@@ -166,7 +166,7 @@ class Settings:
     max_loop_items: int = own_setting(DEFAULTS.max_loop_items, "Maximum items of one loop; 0 for no limit.")
     # how a playbook runs
     forks: int = setting(50, "Maximum number of hosts at a time.", ansible="DEFAULT_*")
-    executor: str = own_setting("local", "Where tasks are run: local, or the rediss:// URL of a cluster.")
+    executor: str = own_setting("local", "Where tasks are run: local, or the rediss:// or amqps:// URL of a cluster.")
     executor_timeout: int = own_setting(30, "Seconds for which a cluster's broker or worker may be away.")
     send_ahead: bool = own_setting(True, "Send the items of a loop without waiting for the results of earlier items.")
     run_pending_handlers: bool = own_setting(False, "Run the handlers that an earlier run notified but did not run.")
