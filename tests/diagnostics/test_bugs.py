@@ -65,7 +65,8 @@ def test_a_bug_is_reported(tmp_path: Path, more: list[str], traceback: Any) -> N
         command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False, timeout=60
     )
     (report,) = tmp_path.glob("pyplay-bug-*")
-    assert done.returncode == 2
+    assert done.returncode == 4  # the worker has ended, so the outcome of its task is unknown
+    assert "outcome unknown; internal error" in done.stdout
     assert f"please report this bug and attach {report}" in done.stdout
     assert "ZeroDivisionError: a bug" in report.read_text()
     assert ("Traceback" in done.stderr) is traceback
