@@ -128,6 +128,7 @@ class LocalCluster:
         erlang = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1} +sbwt none +sbwtdcpu none +sbwtdio none"
         environment = {
             "HOME": str(top),
+            "PATH": f"{os.path.dirname(program)}:{os.environ.get('PATH', '')}",  # the Erlang installed with it, if any
             "ERL_EPMD_ADDRESS": "127.0.0.1",
             "ERL_EPMD_PORT": str(mapper),
             "RABBITMQ_NODENAME": "pyplay@localhost",
