@@ -115,7 +115,7 @@ def test_what_is_found_late_fails_its_task(run):
         "the action plugin 'own' cannot",
         "synchronize cannot",
         "the connection plugin 'own' cannot",
-        "it is in the zone 'east', which the worker",
+        "it is in the zone 'east', which the delegating host's worker lacks",
         "only the controller can make its connection: it uses ProxyCommand",
     ):
         assert words in done.out
