@@ -11,7 +11,6 @@ from pyplay.remote.module_utils.packaging import apt
 TRAITS = {
     "touches": {
         "independent": True,
-        "writes": ("installroot", "download_dir"),
         "reads": ("name", "pkg", "deb"),
         "database": "packages",
     },

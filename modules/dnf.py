@@ -6,7 +6,7 @@ TRAITS = {
     "touches": {
         "independent": True,
         "writes": ("installroot", "download_dir"),
-        "reads": ("name", "pkg", "deb"),
+        "reads": ("name", "pkg"),
         "database": "packages",
     },
     "named_by": ("package", "name", "pkg", "package", "deb"),

@@ -16,7 +16,7 @@ TRAITS = {
     "touches": {
         "independent": True,
         "writes": ("dest", "archive", "separate_git_dir"),
-        "reads": ("repo", "name", "repository", "key_file", "reference", "executable"),
+        "reads": ("repo", "name", "key_file", "reference", "executable"),
         "parents": True,
         "programs": True,
         "downloads": True,

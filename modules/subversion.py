@@ -8,8 +8,8 @@ from pyplay.remote.module_utils import pinning
 TRAITS = {
     "touches": {
         "independent": True,
-        "writes": ("dest", "archive", "separate_git_dir"),
-        "reads": ("repo", "name", "repository", "key_file", "reference", "executable"),
+        "writes": ("dest",),
+        "reads": ("repo", "name", "repository", "executable"),
         "parents": True,
         "programs": True,
         "downloads": True,

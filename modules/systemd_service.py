@@ -9,13 +9,6 @@ TRAITS = {
     "observed": "name service unit state enabled masked force daemon_reload daemon-reload daemon_reexec daemon-reexec "
     "no_block",
 }
-TRAITS = {
-    "makes": (),
-    "touches": {"resource": "service"},
-    "named_by": ("service", "name", "service", "unit"),
-    "observed": "name service unit state enabled masked force daemon_reload daemon-reload daemon_reexec daemon-reexec "
-    "no_block",
-}
 OPTIONS = {
     "options": {
         "name": {
