@@ -563,8 +563,11 @@ class Settings:
     template_timeout: float = own_setting(
         120.0, "Seconds that one template may compute, 0 for no limit. Waiting for a lookup does not count."
     )
-    max_host_data: int = own_setting(
-        1024, "MiB of memory that one host's results and loop items may add up to in a run, 0 for no limit."
+    max_host_data: int | None = own_setting(
+        None,
+        "MiB that one host's results and loop items may add up to in a run, 0 for no limit. "
+        "Unset, they may take 1 GiB of memory with their copies.",
+        kind=SettingKind.INT,
     )
     # output
     stdout_callback: str = setting("default", "Reporter on standard output.", ansible="DEFAULT_*")
@@ -714,6 +717,11 @@ class Settings:
     def reads_vars_files(self) -> bool:
         """Whether `group_vars` and `host_vars` are read."""
         return any(name.rpartition(".")[2] == "host_group_vars" for name in self.vars_plugins_enabled)
+
+    def secret_texts(self) -> list[str]:
+        """Return the values that output must not show. Of the ledger's places, only a URL can hold a login."""
+        texts = {row.name: getattr(self, row.name) for row in SETTINGS if row.secret}
+        return [text for name, text in texts.items() if text and (name != "ledger_url" or "://" in text)]
 
 
 SETTINGS = tuple(row for row in vars(Settings).values() if isinstance(row, Setting))

@@ -8,7 +8,6 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.config.settings import SETTINGS
 from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.play_run import PlayRun
@@ -274,7 +273,7 @@ class _Maker:
                 stops[host] = replace(stops[host], places=[self._place(entry, host, produced) for entry in places])
         options = journal.project.options
         private_answers = (journal.answers.get(key) for key in journal.private_answers)
-        secret_settings = (getattr(journal.project.settings, row.name) for row in SETTINGS if row.secret)
+        secret_settings = journal.project.settings.secret_texts()
         passwords = (options.connection_password, options.become_password, *private_answers, *secret_settings)
         passwords += journal.project.vault.masked_passwords()
         routes, environment = self._surroundings(steps)

@@ -6,7 +6,6 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.config.options import RunOptions
-from pyplay.config.settings import SETTINGS
 from pyplay.run.passwords import read_password
 from pyplay.source import inputs
 
@@ -76,8 +75,7 @@ def _read_passwords(request: RunRequest, settings: Settings, secrets: SecretText
     login = read_password(asks_login, login_file, "SSH password: ")
     prompt = f"BECOME password{'[defaults to SSH password]' if asks_login else ''}: "
     become = read_password((request.ask_become_pass or settings.become_ask_pass), become_file, prompt)
-    secret_settings = (getattr(settings, row.name) for row in SETTINGS if row.secret)
-    for text in (login, become, *secret_settings):
+    for text in (login, become, *settings.secret_texts()):
         if text:
             secrets.add(text)
     return {"connection_password": login, "become_password": login if become == "" else become}

@@ -21,7 +21,6 @@ from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded,
 from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.shipping.payload import job_parts
-from pyplay.shipping.quota import cost_of_copies
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
@@ -192,8 +191,11 @@ class RunnerSession:
 
     @property
     def alive(self) -> bool:
-        """Whether the Runner is alive, as far as is known without asking it."""
-        return self._fatal_error is None
+        """Whether the Runner is alive, as far as is known without asking it.
+
+        An interrupted one counts as alive. A task that replaced it would close it before it has said what it started.
+        """
+        return self._fatal_error is None or self._all_stopped is not None
 
     @property
     def expired(self) -> bool:
@@ -534,7 +536,7 @@ class RunnerSession:
     def _admit(self, call: _Call, frame: Frame) -> bool:
         """Count the output in `frame` against the host's quota. If it does not fit, fail the call."""
         if call.quota is not None:
-            cost = cost_of_copies(frame.body)
+            cost = call.quota.cost(frame.body)
             try:
                 call.quota.take(cost)
             except RunnerError as error:

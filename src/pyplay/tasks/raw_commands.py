@@ -19,7 +19,6 @@ from pyplay.connection.become.start import END_PREFIX, NotStarted, start_program
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.connection.shells import exports, run_input_until
 from pyplay.diagnostics.errors import PyplayError, RunnerError
-from pyplay.shipping.quota import COPIES, Quota
 from pyplay.shipping.session import MAX_OUTPUT
 from pyplay.startup.dataclass import dataclass
 
@@ -28,6 +27,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import Connection
     from pyplay.connection.become.start import StartedProgram
+    from pyplay.shipping.quota import Quota
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.live_output import LineStream, LiveOutput
 
@@ -158,7 +158,7 @@ class RunningCommand:
             text += data
             if len(text) > MAX_OUTPUT:
                 raise RunnerError(f"the command wrote more than {MAX_OUTPUT} bytes")
-            quota.check(COPIES * len(text))
+            quota.check(quota.copies * len(text))
             match = report.search(text, searched)
             if match:
                 status, text = int(match[1]), text[: match.start()]

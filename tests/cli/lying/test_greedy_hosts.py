@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from command_line import CommandLine
 
 EVIL = "inventory_hostname == 'evil'"
-LINES = f"seq {{{{ 1300 if {EVIL} else 1 }}}}"  # about a third of a MiB, once parsed
+LINES = f"seq {{{{ 5000 if {EVIL} else 1 }}}}"  # about a third of a MiB, once parsed
 BACKTRACKS = "said.stdout is match('(a+)+$')"
 
 
@@ -32,7 +32,7 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
     [
         pytest.param([{"command": LINES, "register": f"r{number}"} for number in range(4)], id="tasks"),
         pytest.param([{"command": LINES, "loop": [1, 2, 3, 4]}], id="items", marks=pytest.mark.slow),
-        pytest.param([{"raw": LINES, "register": "r"}] * 4, id="raw", marks=pytest.mark.slow),
+        pytest.param([{"raw": LINES}] * 4, id="raw", marks=pytest.mark.slow),
         pytest.param(
             [{"command": LINES, "register": "said"}, {"debug": {}, "loop": "{{ said.stdout_lines }}"}],
             id="items without a module",
@@ -44,24 +44,30 @@ def test_results_may_not_add_up_without_limit(pyplay: CommandLine, tasks: list[d
     assert "more than 1 MiB of memory in this run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
 
 
+def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
+    pyplay.write({"big": "\U0001f600" + "x" * 1_000_000})
+    done = pyplay.play("- {command: cat big, register: said}", PYPLAY_MAX_HOST_DATA="1")
+    assert done.code == 0, done
+
+
 @pytest.mark.parametrize(
-    ("first", "size", "times", "keywords", "fits"),
+    ("first", "megabytes", "times", "keywords", "fits"),
     [
-        pytest.param("", 60_000, 1, {}, True, id="a fourteenth fits"),
-        pytest.param("", 90_000, 1, {}, False, id="its copies count"),
-        pytest.param("\U0001f600", 60_000, 1, {}, False, id="one character makes a text wide"),
-        pytest.param("", 40_000, 5, {}, True, id="the copies go with the task"),
-        pytest.param("", 40_000, 5, {"register": "said"}, False, id="unless it keeps them"),
+        pytest.param("", 60, 1, {}, True, id="a fourteenth fits", marks=pytest.mark.slow),
+        pytest.param("", 90, 1, {}, False, id="its copies count"),
+        pytest.param("\U0001f600", 60, 1, {}, False, id="one character makes a text wide", marks=pytest.mark.slow),
+        pytest.param("", 40, 3, {}, True, id="the copies go with the task", marks=pytest.mark.slow),
+        pytest.param("", 40, 3, {"register": "said"}, False, id="unless it keeps them", marks=pytest.mark.slow),
     ],
 )
-@pytest.mark.sweep(3)
-def test_large_output_counts_with_its_copies(
-    pyplay: CommandLine, first: str, size: int, times: int, keywords: dict[str, str], *, fits: bool
+@pytest.mark.long
+def test_by_default_large_output_counts_with_its_copies(
+    pyplay: CommandLine, first: str, megabytes: int, times: int, keywords: dict[str, str], *, fits: bool
 ) -> None:
-    pyplay.write({"big": first + "x" * size})
-    tasks = [{"command": "cat big", **keywords}] * times
+    pyplay.write({"big": first + "x" * megabytes * 1_000_000})
+    tasks = [{"ping": {}}, *[{"command": "cat big", **keywords}] * times]  # the first task sets the interpreter's fact
     pyplay.write({"site.json": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}])})
-    done = pyplay("site.json", "-i", "a,", "-c", "local", PYPLAY_MAX_HOST_DATA="1")
+    done = pyplay("site.json", "-i", "a,", "-c", "local")
     assert (done.code, "max_host_data" in done.out) == ((0, False) if fits else (2, True)), done
 
 
@@ -81,7 +87,7 @@ def test_endless_output_through_a_connection_plugin_fails_the_task(pyplay: Comma
 
 @pytest.mark.slow
 def test_the_attempts_that_until_throws_away_do_not_add_up(pyplay: CommandLine) -> None:
-    task = {"command": "seq 1000", "register": "said", "until": "said.attempts == 8", "retries": 9, "delay": 0}
+    task = {"command": "seq 5000", "register": "said", "until": "said.attempts == 8", "retries": 9, "delay": 0}
     pyplay.write({"site.json": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])})
     assert "failed=0" in pyplay("site.json", "-i", "a,", "-c", "local", PYPLAY_MAX_HOST_DATA="1").out
 

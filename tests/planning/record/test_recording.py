@@ -189,3 +189,9 @@ def test_a_resource_that_several_hosts_report_as_created_counts_once(pyplay: Any
     play = {"hosts": "all", "connection": "local", "gather_facts": False, "tasks": tasks}
     pyplay.write({"site.yml": json.dumps([play]), "library/bucket": always, "resources.yml": DECLARED})
     assert "Applied: 4 created." in pyplay("apply", "site.yml", "-ia,b,c", "--auto-approve").out
+
+
+def test_the_ledger_is_masked_only_if_it_is_a_url(pyplay):
+    for place, is_shown in (("kept/ledger.db", True), ("postgresql://me:hunter-2@localhost/db", False)):
+        done = pyplay.play(f"- debug: msg={place}", PYPLAY_LEDGER_URL=place, PYPLAY_LEDGER="never")
+        assert (done.code, place in done.out) == (0, is_shown), done
