@@ -13,12 +13,13 @@ from waiting import shell_wait
 
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.shipping.call_status import CallState
+from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.client import RunnerClient
 from pyplay.shipping.frames import FrameKind, encode_frame
 from pyplay.shipping.result import parse_result
 from pyplay.shipping.session import PipelinePlace
 from pyplay.startup.dataclass import replace
+from pyplay.tasks.hosts.open_calls import OpenCalls
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -124,6 +125,7 @@ def test_an_interrupt_learns_what_became_of_each_call(tmp_path: Path, trap: str,
             answers = asyncio.gather(session.send(first, HEAD), session.send(second, AHEAD), return_exceptions=True)
             assert await until((tmp_path / "began").exists, 30)
             stopped = session.interrupt()
+            assert client.alive  # or the next loop item would replace it, and its answers would be lost
             assert await until(lambda: (first.status.state, second.status.state) == (state, CallState.NOT_STARTED), 30)
             (tmp_path / "go").touch()
             await stopped.wait()
@@ -132,3 +134,14 @@ def test_an_interrupt_learns_what_became_of_each_call(tmp_path: Path, trap: str,
 
     drive(go())
     assert (tmp_path / "ended").exists() == (state is CallState.RUNNING)
+
+
+def test_no_call_starts_after_an_interrupt() -> None:
+    async def go() -> None:
+        calls = OpenCalls()
+        stopped = calls.interrupt([("web1", 1)])
+        with pytest.raises(asyncio.CancelledError), calls.tracking("web1", 1, CallStatus()):
+            pass
+        assert [task.state for task in await stopped] == ["cancelled"]
+
+    drive(go())

@@ -33,11 +33,17 @@ class OpenCalls:
     def __init__(self) -> None:
         self._open: dict[int, tuple[TaskKey, CallStatus]] = {}  # by the id of the status
         self._jobs: dict[str, int] = {}  # the last task that started an async job on each host
-        self._detached = False
+        self._detached = self._interrupted = False
 
     @contextmanager
     def tracking(self, host: str, task_id: int, status: CallStatus) -> Generator[None]:
-        """Within the block, the call with this `status` is open."""
+        """Within the block, the call with this `status` is open.
+
+        After an interrupt, a call that has yet to start is cancelled here. It may belong to a loop item or a file of a
+        tree, which learns that its task is cancelled only a moment later.
+        """
+        if self._interrupted and status.state is CallState.NOT_STARTED:
+            raise asyncio.CancelledError
         self._open[id(status)] = (host, task_id), status
         try:
             yield
@@ -73,6 +79,7 @@ class OpenCalls:
 
     def interrupt(self, running: Collection[TaskKey]) -> Awaitable[Sequence[StoppedTask]]:
         """Cancel the open calls at once. The result says what became of their tasks, and of the `running` tasks."""
+        self._interrupted = True
         calls: dict[TaskKey, list[CallStatus]] = {key: [] for key in running}
         for key, status in self._open.values():
             calls.setdefault(key, []).append(status)
