@@ -133,11 +133,11 @@ $(VENV)/.installed-bench: $(VENV)/.installed
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[bench]'
 	touch $@
 
-# With cryptography 51, ansible-core prints a deprecation warning at every start.
+# With cryptography 51, ansible-core prints a deprecation warning at every start. Its network collections log in with paramiko.
 $(ORACLE)/.installed:
 	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 13) and "ansible-core needs Python 3.13 or newer: make ORACLE_PYTHON=/path/to/python3.13")'
 	$(ORACLE_PYTHON) -m venv $(ORACLE)
-	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51'
+	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko
 	touch $@
 
 $(VENV)/.rivals: $(VENV)/.created

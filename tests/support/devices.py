@@ -41,7 +41,7 @@ class Rack:
     """Devices in the group `all` of the command line `pyplay`."""
 
     def __init__(self, pyplay):
-        self.pyplay, self.hosts, self._servers = pyplay, {}, []
+        self.pyplay, self.hosts, self._servers, self._logins = pyplay, {}, [], []
         self._loop, self._key = asyncio.new_event_loop(), asyncssh.generate_private_key("ssh-ed25519")
         self._thread = threading.Thread(target=self._loop.run_forever)
         pyplay.environ |= {"ANSIBLE_COLLECTIONS_PATH": COLLECTIONS, "ANSIBLE_INVENTORY": "hosts.json"}
@@ -59,6 +59,9 @@ class Rack:
     async def _close(self):
         for server in self._servers:
             server.close()
+        for login in self._logins:  # ansible-core's daemon keeps its own after the run
+            login.abort()
+            await login.wait_closed()
         tasks = asyncio.all_tasks() - {asyncio.current_task()}
         for task in tasks:
             task.cancel()
@@ -72,7 +75,7 @@ class Rack:
         switch = Switch(name)
 
         async def start():
-            return await switches.listen(switch, 0, self._key, shell, **dict(server))
+            return await switches.listen(switch, 0, self._key, shell, acceptor=self._logins.append, **dict(server))
 
         self._servers.append(self._wait_for(start()))
         usual = {

@@ -15,6 +15,8 @@ COMPARISON = "comparison"
 """The key of the result that holds the `Comparison`."""
 COMMANDS = "device_commands"
 """The key under which the last part of a probe's `diff` lists the commands predicted for a network device."""
+DEVICE_STATE = "device_state"
+"""The key beside COMMANDS with a checksum of the state that the module found, if it reports one."""
 
 
 class Mismatch(NamedTuple):

@@ -186,6 +186,29 @@ def test_what_a_device_says_is_data_and_passwords_are_masked(rack, tmp_path):
     assert (ENABLE_PASSWORD in output, PASSWORD in output, (tmp_path / "ran").exists()) == (False, False, False)
 
 
+def test_a_secret_option_reaches_later_tasks_whole_and_is_masked_in_output_and_records(rack, tmp_path):
+    switch, key = rack.add(), "Tick-tock-4711"
+    switch.answers[command := f"ntp authentication-key 2 md5 {key} 0"] = ""
+    rack.write("""
+        - cisco.ios.ios_ntp_global:
+            config: {authentication_keys: [{id: 2, algorithm: md5, key: "{{ lookup('env', 'KEY') }}", encryption: 0}]}
+            state: rendered
+          register: ntp
+        - cisco.ios.ios_config: {lines: "{{ ntp.rendered }}"}
+    """)
+    rack.pyplay.environ["KEY"] = key
+    commands = (
+        ("plan", "site.yml", "-o", "site.plan"),
+        ("show", "site.plan", "--json"),
+        ("apply", "site.plan", "-vvv"),
+    )
+    output = "".join(rack.run(*words) for words in commands)
+    assert command in switch.heard
+    assert "ntp authentication-key 2 md5 ********" in output
+    assert key not in output
+    assert [file for file in tmp_path.rglob("*") if file.is_file() and key.encode() in file.read_bytes()] == []
+
+
 def test_apply_sends_the_commands_of_the_plan_or_nothing(rack):
     switch = rack.add()
     rack.write(f"""
@@ -200,6 +223,23 @@ def test_apply_sends_the_commands_of_the_plan_or_nothing(rack):
     rack.run("plan", "site.yml", "-o", "second.plan")
     rack.run("apply", "second.plan")
     assert ("write memory" in switch.heard, "logging host one" in switch.config) == (True, True)
+
+
+def test_the_order_that_a_module_takes_from_a_set_does_not_stop_an_apply(rack):
+    switch = rack.add()
+    config = [{"name": f"Loopback{n}", "ipv4": [{"address": f"192.0.2.{n}/32"}]} for n in range(1, 7)]
+    rack.write(f"- cisco.ios.ios_l3_interfaces: {{config: {config}}}")
+    orders = set()
+    for seed in ("2", "1"):
+        rack.pyplay.environ["PYTHONHASHSEED"] = seed
+        orders.add(rack.run("plan", "site.yml", "-o", "site.plan"))
+    assert len(orders) == 2
+    rack.pyplay.environ["PYTHONHASHSEED"] = "2"
+    switch.config["interface Loopback9"] = {"ip address 192.0.2.9 255.255.255.255": {}}
+    assert "would send other commands" in rack.run("apply", "site.plan", code=6)
+    del switch.config["interface Loopback9"]
+    rack.run("apply", "site.plan")
+    assert {f"interface loopback{n}" for n in range(1, 7)} <= set(switch.heard)
 
 
 def test_resume_goes_on_at_the_rejected_line(rack):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import TYPE_CHECKING
 
-from pyplay.contract.comparison import COMMANDS, commands_in
+from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, commands_in
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.startup.dataclass import replace
@@ -33,6 +33,8 @@ async def changed_commands(step: Step, context: TaskContext, request: RemoteRequ
         return []
     (*planned_diffs, planned), (*diffs, now) = step.diffs, content_diffs(result.get("diff"))
     old, new = planned[COMMANDS], now[COMMANDS]
+    if DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE) and sorted(old) == sorted(new):
+        return []  # resource modules take some orders from sets, which differ from one process to the next
     # Modules for NETCONF and RESTCONF predict a diff instead of commands.
     has_other_diff = not old and planned_diffs and planned_diffs != diffs
     if old == new and call.changed == bool(result.get("changed")) and not has_other_diff:

@@ -6,6 +6,7 @@ import asyncio
 import io
 import re
 import shlex
+import zlib
 from contextlib import asynccontextmanager, nullcontext
 from dataclasses import field
 from functools import cache, partial
@@ -15,7 +16,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from pyplay.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.collection_homes import home_hint
-from pyplay.contract.comparison import COMMANDS, commands_in
+from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, commands_in
 from pyplay.diagnostics.errors import HostUnreachable, OptionsError
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.isolation.threads import ThreadError
@@ -28,7 +29,7 @@ from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.sanitizer import add_deprecators
 from pyplay.source.booleans import read_boolean
-from pyplay.source.shapes import is_map
+from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.lookahead.guard import refuse_ahead
 
@@ -181,6 +182,16 @@ def _login(
     )
 
 
+def _checksum(state: object) -> int:
+    """Return a checksum that ignores the order of keys and members. It is too short to reveal a secret in `state`."""
+
+    def text_of(value: object) -> str:
+        members = map(list, value.items()) if is_map(value) else value if is_list(value) else None
+        return repr(value) if members is None else f"[{','.join(sorted(map(text_of, members)))}]"
+
+    return zlib.crc32(text_of(state).encode()) & 0xFFFF
+
+
 def _not_probed(commands: list[str], args: ModuleOptions) -> Result:
     """Return the result of a call that a plan only lists."""
     return {"skipped": True, "diff": [{"prepared": "\n".join([*commands, _NO_UNDO])}] * args["_ansible_diff"]}
@@ -257,7 +268,8 @@ class Device:
             diff = result["diff"] = {"prepared": "\n".join(commands)}
         if is_probe and not file.name.endswith(_NOT_CONFIGURING):
             note = {"prepared": _NO_UNDO} if terms and terms.get("measure") and result.get("changed") else {}
-            result["diff"] = [*([diff] if is_map(diff) else diff or ()), {COMMANDS: commands, **note}]
+            state = {DEVICE_STATE: _checksum(result["before"])} if commands and "before" in result else {}
+            result["diff"] = [*([diff] if is_map(diff) else diff or ()), {COMMANDS: commands, **state, **note}]
         return result | {NO_JOB_KEY: True} if background else result
 
     keep_named_backup = staticmethod(keep_named_backup)

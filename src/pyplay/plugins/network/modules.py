@@ -52,6 +52,7 @@ def run_module(
 
     basic._cached_arguments.append(args)  # noqa: SLF001
     basic.AnsibleModule._record_module_result = record  # noqa: SLF001
+    basic.AnsibleModule._masks_result = False  # noqa: SLF001  # playbooks send `rendered` and `gathered` to devices
     with ExitStack() as at_exit:
         at_exit.callback(importer.discard)
         basic.atexit = SimpleNamespace(register=at_exit.callback)

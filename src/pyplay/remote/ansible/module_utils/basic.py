@@ -221,6 +221,7 @@ class AnsibleModule(FileAttributes):
     """One call of a module. `params` holds the validated arguments, and `exit_json` or `fail_json` ends the call."""
 
     _CHECK_ARGUMENT_TYPES_DISPATCHER = DEFAULT_TYPE_VALIDATORS  # network collections use this attribute
+    _masks_result = True  # false for a device's module, whose caller masks `no_log_values` in the output instead
 
     def __init__(
         self,
@@ -534,7 +535,7 @@ class AnsibleModule(FileAttributes):
         if get_deprecation_messages():
             result["deprecations"] = list(get_deprecation_messages())
         flags = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
-        result = remove_values(result, self.no_log_values)
+        result = remove_values(result, self.no_log_values) if self._masks_result else result
         result.update(flags)
         # Only pyplay's tasks pass `_ansible_secrets`. They mask these values from then on, and drop the key.
         secrets = registered_secrets() + (sorted(self.no_log_values) if _task_argument("secrets") is not None else [])
