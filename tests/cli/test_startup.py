@@ -205,3 +205,18 @@ def test_connection_code_is_loaded_for_plays_that_connect(tmp_path: Path) -> Non
     assert not names & sending
     path.write_text(PLAYBOOK + "    - ansible.builtin.command: 'true'\n")
     assert imported("-i", "localhost,", "-c", "local", str(path)) & sending
+
+
+@pytest.mark.long
+def test_loading_ssh_starts_no_compiler_and_leaves_the_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("gcc", "ld"):
+        (tmp_path / name).write_text(f"#!/bin/sh\necho {name} >> {tmp_path}/started\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    monkeypatch.delenv("LD_LIBRARY_PATH", raising=False)
+    path = tmp_path / "site.yml"
+    path.write_text(
+        PLAYBOOK + "    - {ping: {}, when: not word}\n    - {set_fact: {seen: \"{{ lookup('pipe', 'gcc') }}\"}}\n"
+    )
+    assert "asyncssh" in imported("-i", "away.example.com,", str(path))
+    assert (tmp_path / "started").read_text() == "gcc\n"

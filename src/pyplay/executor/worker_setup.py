@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import functools
 import importlib
+import os
 import pickle
+from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -30,7 +32,7 @@ from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Generator, Mapping
 
     from pyplay.executor.inputs import WorkerInputs
     from pyplay.executor.zygote import RunWorker
@@ -80,7 +82,25 @@ def load_for_hosts(*, contacts_host: bool, connects: bool) -> None:
         for name in HOST_ACCESS_MODULES:
             importlib.import_module(name)
     if connects:
-        importlib.import_module("pyplay.connection.ssh.transport")
+        with _without_compilers():
+            importlib.import_module("pyplay.connection.ssh.transport")
+
+
+@contextmanager
+def _without_compilers() -> Generator[None]:
+    """Hide gcc and ld, which `ctypes.util.find_library` runs for each optional library that asyncssh does not find.
+
+    That takes a tenth of a short run. Beyond the loader's cache, they find only what is in LD_LIBRARY_PATH.
+    """
+    path = os.environ.get("PATH")
+    if path is None or "LD_LIBRARY_PATH" in os.environ:
+        yield
+        return
+    os.environ["PATH"] = os.devnull
+    try:
+        yield
+    finally:
+        os.environ["PATH"] = path
 
 
 def setup_of(
