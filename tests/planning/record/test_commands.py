@@ -84,3 +84,9 @@ def test_a_plain_run_follows_moves_and_waits_for_no_lock(pyplay: Any) -> None:
         assert pyplay("site.yml").code == 0
         [entry] = ledger.entries("localhost").values()
         assert ([claim.stack for claim in entry.claims], entry.version) == (["site.yml"], 2), "only the move writes"
+
+
+@pytest.mark.parametrize("listing", ["list", "runs"])
+def test_a_listing_says_that_its_workspace_does_not_exist(pyplay: Any, listing: str) -> None:
+    done = pyplay("ledger", listing, "--workspace", "typo")
+    assert (done.code, done.out, "The workspace typo does not exist" in done.err) == (0, "", True)
