@@ -124,6 +124,12 @@ failed_change:
     - {copy: {dest: "{{ d }}/new", content: x}, when: r is failed}
   edits: {conf: ""}
   says: ["failed in the plan, but would now succeed"]
+inferred_failure:
+  tasks:
+    - {copy: {dest: "{{ d }}/later/conf", content: x}, register: r, ignore_errors: true}
+    - {copy: {dest: "{{ d }}/new", content: x}, when: r is failed}
+  edits: {later: ""}
+  says: ["/later was missing in the plan, but now exists"]
 projection:
   tasks:
     - {stat: {path: "{{ d }}/db"}, register: {has_db: _task.result.stat.exists}}

@@ -18,7 +18,7 @@ from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.ledger.resources.model import text_digest
+from pyplay.ledger.resources.model import ResourceId, text_digest
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import changed_commands, configures_device, noting_unplanned
 from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
@@ -31,6 +31,7 @@ from pyplay.planning.record import announcing, traits
 from pyplay.planning.record.claiming import may_manage
 from pyplay.planning.record.direct_mode import DirectAccess
 from pyplay.planning.record.examine import Finding, Terms, examine, find_unchanged
+from pyplay.planning.record.protocol import observing_call
 from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
 from pyplay.playbook.action_table import traits_of
@@ -38,13 +39,13 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.item_run import HaltError, ItemOutcome
 from pyplay.tasks.lookahead.guard import is_ahead, refuse_ahead
 from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, RunAction, RunAttempts, SendCall
+from pyplay.tasks.predictions import LACKS
 from pyplay.variables.versions import ABSENT, VERSIONS
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterator, Mapping, Sequence
 
     from pyplay.actions.base import ActionCall
-    from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.approvals import Approvals
@@ -183,8 +184,9 @@ class AppliedItem:
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)
         if step.answer is not None:
-            await self._verify_failure(call, step)
-            return to_stored(step.answer)  # a copy
+            answer = to_stored(step.answer)  # a copy
+            await self._verify_failure(call, step, answer.pop(LACKS, None))
+            return answer
         if self._apply_options.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
             ledger_view = self._recorder.ledger_view
             binding = ledger_view.planned_binding(step.scope or self._item.host) if ledger_view else ""
@@ -226,9 +228,18 @@ class AppliedItem:
             raise _contradiction([f"{call.task.action}: the plan has no change, but the host needs one"])
         return answer
 
-    async def _verify_failure(self, call: ActionCall, step: Step) -> None:
-        """Raise HaltError if the module that failed in the plan would now succeed. It runs only in check mode."""
-        if step.calls and step.calls[-1].failed and not (await self._in_check_mode(call)).get("failed"):
+    async def _verify_failure(self, call: ActionCall, step: Step, lacks: Sequence[str] | None) -> None:
+        """Raise HaltError if the module that failed in the plan would now succeed. It runs only in check mode.
+
+        If the plan has inferred the failure, `lacks` is the kind and identity of the resource that was missing.
+        """
+        if lacks:
+            refuse_ahead()
+            remote, need = self._item.context.remote(self._recorder.probe_request()), ResourceId(*lacks)
+            found = await examine(remote, *observing_call([need], {need: {"content": False}}), Terms())
+            if any(each.before is not None for each in found.resources):
+                raise _contradiction([f"the {need.kind} {need.identity} was missing in the plan, but now exists"])
+        elif step.calls and step.calls[-1].failed and not (await self._in_check_mode(call)).get("failed"):
             raise _contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
 
     async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:

@@ -338,7 +338,8 @@ class PlannedItem:
             Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
         if verdict is Verdict.FAILURE:
             failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
-            self._planned = self._step(verdict, reason=judgement.problem, answer=to_stored(failure))
+            lacks = {LACKS: list(judgement.lacks)} if judgement.lacks else {}
+            self._planned = self._step(verdict, reason=judgement.problem, answer=to_stored(failure | lacks))
             return failure
         if verdict is Verdict.READ:
             return self._conclude_read(args, answer, cause)

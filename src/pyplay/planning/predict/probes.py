@@ -32,11 +32,15 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """The verdict on a probe. `cause` names a task that may affect the answer, and `problem` explains a failure."""
+    """The verdict on a probe. `cause` names a task that may affect the answer, and `problem` explains a failure.
+
+    `lacks` is the resource without which the real call fails, although the probe has succeeded.
+    """
 
     verdict: Verdict
     cause: str = ""
     problem: str = ""
+    lacks: ResourceId | None = None
 
 
 def judge(
@@ -70,7 +74,7 @@ def judge(
     # Check mode succeeds without some things that the real call needs, such as the owner of a file.
     if not answer.get("failed") and (needed := _unmet_need(managed, forecast)) is not None:
         problem = f"it needs the {needed.kind} {needed.identity}, which will not exist: no earlier task creates it"
-        return Judgement(Verdict.FAILURE, problem=problem)
+        return Judgement(Verdict.FAILURE, problem=problem, lacks=needed)
     if changes:
         return Judgement(Verdict.CHANGE, cause)
     if answer.get("failed"):  # the cause may mend that, and the probe has not said what would change then
