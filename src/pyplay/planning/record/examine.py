@@ -26,6 +26,7 @@ from pyplay.planning.record.protocol import (
     UNSURE,
     Check,
     Finding,
+    readers_of,
     take_marks,
 )
 from pyplay.planning.record.routes import machine_identity_of
@@ -196,6 +197,8 @@ class _Examiner:
             return module, None
         sent = self._serialized_terms() | {"survey": STATE_READERS + reader, "observe": self._args.get(OBSERVE)}
         parts = EXAMINERS + "examination", STATE_READERS + reader.partition(".")[0]
+        if OBSERVE in self._args:
+            return builder.with_parts(module, *parts, late=readers_of(kind for kind, *_ in self._args[OBSERVE])), sent
         return builder.with_parts(
             module, *parts, *(() if self._terms.is_probe or self._terms.each else FOR_CHANGES)
         ), sent

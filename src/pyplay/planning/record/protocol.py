@@ -10,6 +10,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.ledger.machines import digest_of
+from pyplay.remote.module_utils.resources.kinds import SURVEYS
 from pyplay.source.shapes import Result, is_list
 from pyplay.startup.dataclass import dataclass
 
@@ -39,6 +40,11 @@ OBSERVE = "_ansible_observe"
 EACH = "_each"
 """The result key that answers `Terms.each`: for each call its entries, or None unless it would change nothing."""
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
+
+
+def readers_of(kinds: Iterable[str] = SURVEYS) -> tuple[str, ...]:
+    """Return the parts with which a host reads or undoes resources of these `kinds` without their modules."""
+    return tuple(sorted({STATE_READERS + SURVEYS[kind].partition(".")[0] for kind in kinds if kind in SURVEYS}))
 
 
 def take_marks(result: Result) -> dict[str, str]:

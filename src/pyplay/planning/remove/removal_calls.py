@@ -25,7 +25,7 @@ from pyplay.ledger.resources.kept import PLACE, merge_undo_data, with_texts
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.record.examine import place_of
-from pyplay.planning.record.protocol import IDS
+from pyplay.planning.record.protocol import IDS, readers_of
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.outcomes import batch_of
@@ -242,7 +242,7 @@ async def _run_actions(
 
 def _undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
     """Return the undo module, which is sent instead of `ping`. It has no name, so no playbook can call it."""
-    return builder.build_file(_MODULE), None
+    return builder.with_parts(builder.build_file(_MODULE), *readers_of()), None
 
 
 def _arguments_for(items: Sequence[Mapping[str, Any]]) -> dict[str, Any]:

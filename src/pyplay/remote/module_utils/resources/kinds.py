@@ -1,21 +1,25 @@
-"""The surveys that speak for their kinds where no module runs: in a drift check, and when a part is undone."""
+"""The surveys that speak for their kinds where no module runs: in a drift check, and when a part is undone.
 
-from pyplay.remote.module_utils.resources import account, deb, mount, part, repository, schedule, service, ssh, sysctl
+They are named, not imported, so that a host gets and loads only those that a call needs. The controller sends them.
+"""
 
-KINDS = {
-    survey.kind: survey
-    for survey in (
-        account.Group,
-        account.User,
-        deb.Packages,
-        deb.Selection,
-        mount.Mount,
-        part.TextSurvey,
-        repository.YumRepository,
-        schedule.Cron,
-        service.Service,
-        ssh.AuthorizedKeys,
-        ssh.KnownHost,
-        sysctl.Parameter,
-    )
+SURVEYS = {
+    "authorized_key": "ssh.AuthorizedKeys",
+    "cron": "schedule.Cron",
+    "group": "account.Group",
+    "known_host": "ssh.KnownHost",
+    "mount": "mount.Mount",
+    "package": "deb.Packages",
+    "part": "part.TextSurvey",
+    "selection": "deb.Selection",
+    "service": "service.Service",
+    "sysctl": "sysctl.Parameter",
+    "user": "account.User",
+    "yum_repository": "repository.YumRepository",
 }
+
+
+def survey_of(kind: str) -> type:
+    """Return the survey class of a kind. That is the base class if `SURVEYS` has none."""
+    file, _, name = SURVEYS.get(kind, "survey.Survey").partition(".")
+    return getattr(__import__("pyplay.remote.module_utils.resources." + file, None, None, [name]), name)

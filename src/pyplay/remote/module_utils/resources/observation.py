@@ -5,6 +5,7 @@ from pyplay.remote.module_utils.resources import (
     contents,
     path,
 )
+from pyplay.remote.module_utils.resources.kinds import survey_of
 from pyplay.remote.module_utils.resources.survey import Survey, UnobservableError
 from pyplay.remote.module_utils.resources.target import Target
 
@@ -31,9 +32,7 @@ class Observation(Survey):
                     targets.append(_path(identity, wishes))
                     continue
                 if kind not in observers:
-                    from pyplay.remote.module_utils.resources.kinds import KINDS  # noqa: PLC0415  # slow to import
-
-                    observers[kind] = KINDS.get(kind, Survey).observer(self.module)
+                    observers[kind] = survey_of(kind).observer(self.module)
                 targets.append(Target.read(kind, identity, observers[kind](identity)))
             except (UnobservableError, ModuleFailed, OSError):
                 continue

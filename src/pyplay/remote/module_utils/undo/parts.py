@@ -7,7 +7,7 @@ import os
 
 from pyplay.remote.module_utils import files, json_text
 from pyplay.remote.module_utils.resources import part
-from pyplay.remote.module_utils.resources.kinds import KINDS
+from pyplay.remote.module_utils.resources.kinds import survey_of
 from pyplay.remote.module_utils.undo import crontab, edits
 from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
@@ -32,7 +32,7 @@ def undo(context, item):
         original = file.original()
         old = context.texts.get(name, original.data)
         new = encode(former_text(decode(old), item))
-        live_state_changed = KINDS[item["kind"]].undo_live_state(context, item, selector)
+        live_state_changed = survey_of(item["kind"]).undo_live_state(context, item, selector)
         if new != old and context.check:
             context.show(old, new)
             context.texts[name] = new
@@ -72,7 +72,7 @@ def former_text(text, item):
 
 
 def _find(kind, identity, lines):
-    select = getattr(KINDS.get(kind), "select", None)
+    select = getattr(survey_of(kind), "select", None)
     return select and _fingerprint(select(part.split(identity)[1], lines))
 
 
@@ -88,7 +88,7 @@ def _revert_part(text, item):
 
     calls = [json_text.read(decode(unpack(packed))) for packed in item["kept"].get("edits", ())]
     reverted = edits.revert_all(text, calls)
-    if KINDS[item["kind"]].select is None or part.split(item["id"])[1].startswith("edit:"):
+    if survey_of(item["kind"]).select is None or part.split(item["id"])[1].startswith("edit:"):
         if reverted is None:
             raise LeftInPlace(CHANGED if calls else "cannot be undone: its previous lines were not saved")
         return reverted

@@ -22,7 +22,7 @@ import itertools
 import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
-from pyplay.remote.module_utils.resources.kinds import KINDS
+from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
@@ -37,7 +37,7 @@ OPTIONS = {
     "finish": True,
 }
 
-_UNDOERS = {name: parts for name, survey in KINDS.items() if hasattr(survey, "select")}
+_UNDOERS = {kind: parts for kind in SURVEYS if hasattr(survey_of(kind), "select")}
 _UNDOERS.update(path=paths, checkout=checkouts, group=groups)
 _MAX_SHOWN = 8000000  # characters of diffs in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
