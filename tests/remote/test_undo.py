@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import tempfile
 from pathlib import Path
 
 import pytest
+from attacker import NOBODY
 from hypothesis import given
 from hypothesis import strategies as st
 
 from pyplay.remote.module_utils.module import call
+from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
 from pyplay.remote.module_utils.undo import edits, take_back
+from pyplay.remote.module_utils.undo.packing import pack
 
 NAMES = st.lists(st.sampled_from("ab"), min_size=1, max_size=3).map("/".join)
 TEXTS = st.lists(st.sampled_from(["a\n", "b\n", "c\n", "\n"]), max_size=8).map("".join)
@@ -52,3 +56,28 @@ def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
 @given(TEXTS, TEXTS)
 def test_an_edit_is_undone_exactly(before: str, after: str) -> None:
     assert edits.revert(after, edits.between(before, after)) == before
+
+
+def test_each_survey_is_listed_under_its_own_kind():
+    assert [survey_of(kind).kind for kind in SURVEYS] == list(SURVEYS)
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root, to become another user")
+def test_a_user_restores_all_but_the_owner_that_only_root_can_set():
+    former = {"type": "file", "owner": "root", "group": "root", "mode": "4750"}
+    with tempfile.TemporaryDirectory() as scratch:
+        os.chown(scratch, NOBODY, NOBODY)
+        groups, path = os.getgroups(), Path(scratch).resolve() / "f"
+        item = {"kind": "path", "id": str(path), "applied": FILE, "former": former, "kept": {"content": pack(b"old")}}
+        os.setgroups([])
+        os.setegid(NOBODY)
+        os.seteuid(NOBODY)
+        try:
+            path.write_text("ours")
+            [answer] = call(take_back.run, take_back.OPTIONS, {"items": [item]})["answers"]
+        finally:
+            os.seteuid(0)
+            os.setegid(0)
+            os.setgroups(groups)
+        assert (path.read_text(), path.stat().st_mode & 0o7777) == ("old", 0o750)
+    assert (answer["status"], "its owner root" in answer["reason"]) == ("done", True)

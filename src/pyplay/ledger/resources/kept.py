@@ -8,6 +8,7 @@ The keys are:
   original value may have been changed by hand.
 - `content`: the file's previous content, packed. False if it was too large, or had already been overwritten by hand.
 - `written`: the digest of the content that pyplay last wrote to the file.
+- `recursive`: set if a directory was changed together with what it holds, of which nothing is saved.
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
@@ -42,7 +43,15 @@ if TYPE_CHECKING:
 
 REFERENCE = "@"
 PLACE = "place"
-_MAX_LENGTHS = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8, "hooks": 8_192}
+_MAX_LENGTHS = {
+    "content": 1_500_000,
+    "written": 40,
+    "recursive": 0,
+    "live": 8_192,
+    "configured": 0,
+    "directory": 8,
+    "hooks": 8_192,
+}
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100
 _MAX_INLINE = 256  # characters

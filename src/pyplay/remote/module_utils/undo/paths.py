@@ -19,18 +19,42 @@ _ATTRIBUTES = ("owner", "group", "mode")
 def undo(context, item):
     """Remove or restore the path that `item` describes, and return DONE or GONE.
 
-    In check mode, a directory that goes with its data returns its inventory instead of DONE.
+    In check mode, a directory that goes with its data returns its inventory instead of DONE. A path that is
+    restored only in part returns the reason.
     Raises LeftInPlace, OSError or ModuleFailed.
     """
-    applied, former, undo_data = item["applied"], item["former"], item["kept"]
     with OpenPath(context, item["id"]) as target:
-        if former is None:
+        if item["former"] is None:
             return _remove(target, item)
-        if applied is None or "content" in undo_data or _type_and_target(former) != _type_and_target(applied):
-            return _replace(target, item)
-        if target.file_stat is None or type_of(target.file_stat) != applied.get("type"):
-            raise LeftInPlace(CHANGED)
-        return _restore_attributes(target, applied, former)
+        former, lost = _within_reach(item["former"], item["applied"] or {})
+        outcome = _restore(target, dict(item, former=former))
+    if item["kept"].get("recursive"):
+        lost.append("what it holds")
+    reason = lost and "cannot be undone: " + ", ".join(lost)
+    if reason and outcome == GONE:
+        raise LeftInPlace(reason)
+    return reason or outcome
+
+
+def _within_reach(former: dict, applied: dict) -> tuple:
+    """Return `former` without an owner or group that only root could give back, and a text for each of those."""
+    if os.geteuid() == 0:
+        return former, []
+    own = {"owner": [files.user_name(os.geteuid())], "group": map(files.group_name, [os.getegid(), *os.getgroups()])}
+    lost = [name for name in ("owner", "group") if former.get(name) not in (None, applied.get(name), *own[name])]
+    reachable = {name: value for name, value in former.items() if name not in lost}
+    if lost and "mode" in former:  # set-id bits would now grant another identity
+        reachable["mode"] = modes.format_mode(int(former["mode"], 8) & ~0o6000)
+    return reachable, ["its %s %s, which only root can set" % (name, former[name]) for name in lost]
+
+
+def _restore(target: OpenPath, item: dict) -> str:
+    applied, former = item["applied"], item["former"]
+    if applied is None or "content" in item["kept"] or _type_and_target(former) != _type_and_target(applied):
+        return _replace(target, item)
+    if target.file_stat is None or type_of(target.file_stat) != applied.get("type"):
+        raise LeftInPlace(CHANGED)
+    return _restore_attributes(target, applied, former)
 
 
 def _type_and_target(attributes):

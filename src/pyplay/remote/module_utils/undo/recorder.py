@@ -80,11 +80,14 @@ class UndoRecorder:
         """Return the undo data of a path.
 
         `written` is the digest of the new content. `content` is the old content, or False if that could not be saved.
+        `recursive` says that the call has changed a directory together with what it holds.
         """
         old, new = ((entry[side] or {}).get("content") for side in ("before", "after"))
         if entry["before"] is None and any(entry["id"] == part.writes[0] for part in self.parts.values()):
             new = files.digest_of(b"")  # the file itself counts as empty; its lines are undone with the parts
         undo_data = {"written": new} if new and new != old else {}
+        if entry["before"] and entry["after"] and entry["id"] + "/" in entry.get("writes", ()):
+            undo_data["recursive"] = True
         if old and old != new:
             data = self.contents.get(entry["id"])
             undo_data["content"] = pack(data) if data is not None and files.digest_of(data) == old else False
