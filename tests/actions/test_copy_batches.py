@@ -75,3 +75,27 @@ def test_plain_files_need_no_call_of_their_own(bench, tree):
     with calls_of(TaskRemote.module, lambda arguments: arguments["args"]) as calls:
         assert bench.run(f"copy: {{src: {tree}/, dest: {tree.with_name('there')}}}").changed
     assert [args["dest"].rpartition("/")[2] for args in calls if "checksum" in args] == ["large", "é $HOME_NOT"]
+
+
+@pytest.mark.parametrize(("src", "outside"), [("tree/", "precious"), ("flat/", "new")])
+@pytest.mark.parametrize("files", [1, 5])
+def test_only_a_copy_without_subdirectories_follows_links_on_the_host(bench, tmp_path, src, outside, files):
+    for top in ("tree/sub", "flat", "there"):
+        (tmp_path / top).mkdir(parents=True)
+    for number in range(files):
+        (tmp_path / src / f"f{number}").write_text("new")
+    (tmp_path / "outside").write_text("precious")
+    (tmp_path / "there/f0").symlink_to("../outside")
+    bench.run_all(f"- copy: {{src: {tmp_path}/{src}, dest: {tmp_path}/there, follow: true}}")
+    assert [(tmp_path / name).read_text() for name in ("there/f0", "outside")] == ["new", outside]
+
+
+def test_a_relative_source_that_ends_in_a_dot_means_its_contents(pyplay):
+    pyplay.write({"files/t/x": ""})
+    pyplay.play("""
+        - copy: {src: t/., dest: relative}
+        - copy: {src: ., dest: all}
+        - copy: {src: "{{ playbook_dir }}/files/t/.", dest: absolute}
+    """)
+    found = {str(path.relative_to(pyplay.root)) for path in pyplay.root.rglob("x")}
+    assert found == {"files/t/x", "relative/x", "all/t/x", "absolute/t/x"}

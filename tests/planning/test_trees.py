@@ -61,12 +61,73 @@ def test_only_the_files_that_change_get_a_call_of_their_own(project):
     assert "d0/f8" in project("drift").out
 
 
+@pytest.mark.parametrize(
+    ("options", "changed"),
+    [
+        ({}, {"d1/f1", "d2/f2", "d3/f3"}),
+        ({"mode": "u+x"}, set(NAMES) - {"d3/f3"}),
+        ({"mode": "preserve"}, {"d1/f1", "d2/f2", "d3/f3"}),
+        ({"force": False}, set()),
+    ],
+)
+@pytest.mark.sweep(4)
+def test_a_file_counts_as_unchanged_only_if_a_run_leaves_it_alone(project, options, changed):
+    write_site(project, {"copy": COPY["copy"] | options})
+    there = project.root / "there"
+    for name in NAMES:
+        (project.root / "tree" / name).chmod(0o644)
+    project.write({"there/d1/f1": "old"})
+    (there / "d2/f2").unlink()
+    (there / "d2/f2").symlink_to(project.root / "tree/d2/f2")
+    (there / "d3/f3").chmod(0o744)
+    assert {name for name, change in planned(project).items() if change != "none"} == changed
+    before = {name: (there / name).lstat()[:2] for name in NAMES}  # mode and inode
+    assert project("site.yml").code == 0
+    assert {name for name in NAMES if (there / name).lstat()[:2] != before[name]} == changed
+
+
 @pytest.mark.parametrize("change", ["echo other > there/d2/f6", "chmod 600 there/d2/f6", "rm there/d2/f6"])
 @pytest.mark.sweep(3)
 def test_a_file_that_changes_after_the_plan_stops_the_host(project, change):
     write_site(project, {"shell": change, "changed_when": False}, COPY)
     applied = project("apply", "site.yml", "--auto-approve")
     assert (applied.code, "d2/f6" in applied.out) == (6, True), applied
+
+
+@pytest.mark.long
+def test_the_only_diff_below_several_files_names_its_file(project):
+    write_site(project, COPY)
+    project.write({"there/d1/f1": "old"})
+    assert "--- before" not in project("plan", "site.yml").out
+    (project.root / "there/d3/f3").chmod(0o600)
+    assert "--- before: there/d1/f1" in project("plan", "site.yml").out
+
+
+@pytest.mark.long
+def test_a_copy_that_stops_has_recorded_all_that_it_changed(project):
+    write_site(project, {"shell": "echo other > there/d1/f5", "changed_when": False}, COPY)
+    project.write({f"tree/{name}": "new" for name in NAMES})
+    assert project("apply", "site.yml", "--auto-approve").code == 6
+    assert (project.root / "there/d0/f0").read_text() == "new"
+    assert project("undo", "last", "--auto-approve").code == 0
+    texts = {name: (project.root / "there" / name).read_text() for name in NAMES}
+    assert texts == {name: name for name in NAMES} | {"d1/f5": "other\n"}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "task",
+    [
+        {"copy": {"src": "{{ playbook_dir }}/tree/", "dest": "{{ playbook_dir }}/there", "remote_src": True}},
+        {"file": {"path": "there", "mode": "0700", "recurse": True}},
+    ],
+)
+def test_an_undo_admits_that_it_leaves_a_recursive_change(project, task):
+    write_site(project, task)
+    project.write({"tree/d0/f0": "new"})
+    assert project("apply", "site.yml", "--auto-approve").code == 0
+    undone = project("undo", "last", "--auto-approve")
+    assert (undone.code, "cannot be undone: what it holds" in undone.out) == (2, True), undone
 
 
 @pytest.mark.long

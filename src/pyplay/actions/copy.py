@@ -5,9 +5,10 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+from collections import deque
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.actions.base import ActionFailed, ObservedRemote
 from pyplay.actions.copy_batches import Batches, LocalPath, batches_of, contents_of
@@ -17,7 +18,7 @@ from pyplay.source import inputs
 from pyplay.source.blocking import require_thread
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Awaitable, Callable, Iterable, Sequence
 
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
@@ -44,9 +45,11 @@ OPTIONS = {
     "required_one_of": [["src", "content"]],
 }
 
+_T = TypeVar("_T")
 _Directory = tuple[str, tuple[str, ...]]  # the arguments of `_walk_directory`
 _FileCall = tuple[dict[str, Any], Content]  # the arguments of the module, and what it may request
 _MAX_CONCURRENT_COPIES = 8
+_BATCHES_AHEAD = 3
 _MANY_FILES = 4  # from this number on, files are sent in batches
 _CONTROLLER_OPTIONS = ("content", "decrypt", "local_follow")  # not passed to the module
 _ATTRIBUTE_OPTIONS = (
@@ -140,17 +143,17 @@ async def _send(call: ActionCall, module_args: dict[str, Any], content: Content)
 
 
 class _TreeCopy:
-    """Copies a local directory to the host. If `src` ends with `/`, only the directory's contents are copied."""
+    """Copies a local directory to the host. Of `dir/` and of a relative `dir/.`, only the contents are copied."""
 
     def __init__(self, call: ActionCall, path: str, src: str) -> None:
         self._call, self._path, self._src = call, path, src
         args = call.args
         dest = str(args["dest"])
         self._dest = dest
-        self._root = dest if src.endswith("/") else os.path.join(dest, os.path.basename(path))  # noqa: PTH118, PTH119  # text for another host
+        self._is_contents = src.endswith("/") or (not src.startswith(("/", "~")) and f"/{src}".endswith("/."))
+        self._root = dest if self._is_contents else os.path.join(dest, os.path.basename(path))  # noqa: PTH118, PTH119  # text for another host
         self._follow = boolean(args, "local_follow", default=True)
         self._decrypt = boolean(args, "decrypt", default=True)
-        self._limit = asyncio.Semaphore(_MAX_CONCURRENT_COPIES)
         self._files: list[LocalPath] = []
         self._links: list[LocalPath] = []
         self._directories: list[LocalPath] = []
@@ -163,12 +166,12 @@ class _TreeCopy:
             self._directories.clear()  # as in ansible-core, an empty directory is not copied
         if len(self._files) < _MANY_FILES:
             directories = [await self._make_directory(entry) for entry in self._directories]
-            files = await asyncio.gather(*map(self._copy_file, self._files))
+            files = await _concurrently(self._copy_file, self._files)
         elif isinstance(self._call.remote, ObservedRemote):
             directories, files = await self._copy_observed(self._call.remote)
         else:
             directories, files = await self._copy_in_batches()
-        links = await asyncio.gather(*map(self._copy_link, self._links))
+        links = await _concurrently(self._copy_link, self._links)
         results = [*directories, *files, *links]
         failed = next((result for result in results if result.get("failed")), None)
         if failed is not None:
@@ -193,14 +196,10 @@ class _TreeCopy:
         known = await batches.check_directories(self._directories[1:], self._directory_mode)
         for entry, result in zip(self._directories[1:], known, strict=True):
             directories.append(result or await self._make_directory(entry))
-
-        async def file_result(entry: LocalPath, result: Result | None) -> Result:
-            return result or await self._copy_file(entry)
-
         known = await batches.copy_files(self._files)
-        if all(known):
-            return directories, [result for result in known if result]
-        return directories, await asyncio.gather(*map(file_result, self._files, known))
+        left = [entry for entry, result in zip(self._files, known, strict=True) if not result]
+        own = iter(await _concurrently(self._copy_file, left))
+        return directories, [result or next(own) for result in known]
 
     async def _copy_observed(self, remote: ObservedRemote) -> tuple[list[Result], list[Result]]:
         """Like `_copy_in_batches`, with a call for each entry. Only those that change something go to the host."""
@@ -210,27 +209,24 @@ class _TreeCopy:
             calls = list(map(self._directory_args, batch))
             await remote.prefetch("file", () if is_new else calls)
             directories += [await self._send_directory(args) for args in calls]
-        files: dict[int, Result] = {}
+        files: list[Result] = []
 
         async def prefetch(entries: Sequence[LocalPath]) -> list[_FileCall]:
             calls = await call.render(self._file_calls, entries)
             await remote.prefetch("copy", () if is_new else [args for args, _ in calls])
             return calls
 
-        async def send(calls: Iterator[tuple[int, _FileCall]]) -> None:
-            for number, (args, content) in calls:
-                files[number] = await _send(call, args, content)
-
-        coming = [asyncio.create_task(prefetch(next(batches := batches_of(self._files))))]
+        batches = batches_of(self._files)
+        coming = [asyncio.create_task(prefetch(entries)) for entries in islice(batches, _BATCHES_AHEAD)]
         try:
-            while coming:  # the host answers for the next batch while this one is dealt with
-                numbered = enumerate(await coming.pop(), len(files))
+            while coming:  # the host answers for the next batches while this one is dealt with
+                ready = await coming.pop(0)
                 coming += [asyncio.create_task(prefetch(entries)) for entries in islice(batches, 1)]
-                await asyncio.gather(*(send(numbered) for _ in range(_MAX_CONCURRENT_COPIES)))
+                files += await _concurrently(lambda file_call: _send(call, *file_call), ready)
         finally:
             for task in coming:
                 task.cancel()
-        return directories, [files[number] for number in range(len(files))]
+        return directories, files
 
     def _leaf_results(self, results: list[Result]) -> list[Result]:
         """Return the results of the directories that have no subdirectories. The root is left out."""
@@ -249,7 +245,7 @@ class _TreeCopy:
         while pending:
             pending += reversed(self._walk_directory(*pending.pop()))
         self._parents = _parents(entry.relative_path for entry in self._files)
-        if self._src.endswith("/"):
+        if self._is_contents:
             self._parents.add("")
 
     def _walk_directory(self, relative_path: str, ancestors: tuple[str, ...]) -> list[_Directory]:
@@ -316,12 +312,13 @@ class _TreeCopy:
 
     def _file_args(self) -> dict[str, Any]:
         left_out = (*_CONTROLLER_OPTIONS, "checksum", "directory_mode")
+        if len(self._directories) > 1:  # as in ansible-core, a recursive copy replaces links on the host
+            left_out += ("follow",)
         return {key: value for key, value in self._call.args.items() if key not in left_out}
 
     async def _copy_file(self, entry: LocalPath) -> Result:
-        async with self._limit:
-            ((args, content),) = await self._call.render(self._file_calls, [entry])
-            return await _send(self._call, args, content)
+        ((args, content),) = await self._call.render(self._file_calls, [entry])
+        return await _send(self._call, args, content)
 
     def _file_calls(self, entries: Sequence[LocalPath]) -> list[_FileCall]:
         common, calls = self._file_args(), list[_FileCall]()
@@ -331,12 +328,34 @@ class _TreeCopy:
         return calls
 
     async def _copy_link(self, entry: LocalPath) -> Result:
-        async with self._limit:
-            args = {**self._attributes(), "src": inputs.readlink(entry.path), "path": self._remote_path(entry)}
-            return await self._call.remote.module("file", {**args, "state": "link", "force": True, "follow": False})
+        args = {**self._attributes(), "src": inputs.readlink(entry.path), "path": self._remote_path(entry)}
+        return await self._call.remote.module("file", {**args, "state": "link", "force": True, "follow": False})
 
     def _attributes(self) -> dict[str, Any]:
         return {key: self._call.args[key] for key in _ATTRIBUTE_OPTIONS if key in self._call.args}
+
+
+async def _concurrently(function: Callable[[_T], Awaitable[Result]], items: Sequence[_T]) -> list[Result]:
+    """Return the results of `function` for `items`.
+
+    After an exception no call is begun. It is raised once those under way have ended, so that their changes are
+    recorded.
+    """
+    results: dict[int, Result] = {}
+    waiting = deque(enumerate(items))
+
+    async def work() -> None:
+        try:
+            while waiting:
+                number, item = waiting.popleft()
+                results[number] = await function(item)
+        finally:
+            waiting.clear()
+
+    workers = (work() for _ in items[:_MAX_CONCURRENT_COPIES])
+    for error in filter(None, await asyncio.gather(*workers, return_exceptions=True)):
+        raise error
+    return [results[number] for number in range(len(items))]
 
 
 def _parents(paths: Iterable[str]) -> set[str]:

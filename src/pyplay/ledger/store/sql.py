@@ -7,6 +7,7 @@ import hashlib
 import json
 import os
 from dataclasses import asdict
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.codec import RowCodec, dumps
@@ -74,7 +75,7 @@ class Ledger:
 
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return all entries of a scope."""
-        return self._decode_rows(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
+        return dict(_decode_latest(self.codec, tuple(self._select(_COLUMNS, "entries", "AND scope = ?", scope))))
 
     def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope that have `prevent_destroy` or are tainted, and perhaps some others.
@@ -83,7 +84,7 @@ class Ledger:
         """
         patterns = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # encryption may hide the rule
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
-        return self._decode_rows(self._select(_COLUMNS, "entries", condition, scope, *patterns))
+        return _decode(self.codec, self._select(_COLUMNS, "entries", condition, scope, *patterns))
 
     def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
         """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""
@@ -95,7 +96,7 @@ class Ledger:
             match = "workspace = ? AND scope = column1 AND kind = column2 AND name = column3"
             statement = f"SELECT {_COLUMNS} FROM {wanted} CROSS JOIN pyplay_entries WHERE {match}"
             rows += self.database.query(statement, *chunk, self.workspace)
-        return self._decode_rows(rows)
+        return _decode(self.codec, rows)
 
     def recorded_calls(self, scope: str, stack: str) -> set[str]:
         """Return the digests of the module calls of `stack` that are already recorded in `scope` (see receipts.py)."""
@@ -109,14 +110,6 @@ class Ledger:
     def has_stack(self, stack: str) -> bool:
         """Whether `stack` has ever had a claim, in any workspace."""
         return bool(self.database.query("SELECT 1 FROM pyplay_stacks WHERE stack = ? LIMIT 1", stack))
-
-    def _decode_rows(self, rows: Sequence[tuple[Any, ...]]) -> dict[Key, LedgerEntry]:
-        bodies = json.loads(f"[{','.join([row[-1] for row in rows])}]")
-        entries = (
-            self.codec.read_entry(Key(scope, kind, body.get("name", name)), body, version)
-            for (scope, kind, name, version, _), body in zip(rows, bodies, strict=True)
-        )
-        return {entry.key: entry for entry in entries}
 
     def blob(self, digest: str) -> bytes | None:
         """Return a blob without decoding it."""
@@ -259,6 +252,18 @@ class Ledger:
     def close(self) -> None:
         """Close the connection; the next use opens another."""
         self.database.close()
+
+
+def _decode(codec: RowCodec, rows: Sequence[tuple[Any, ...]]) -> dict[Key, LedgerEntry]:
+    bodies = json.loads(f"[{','.join([row[-1] for row in rows])}]")
+    entries = (
+        codec.read_entry(Key(scope, kind, body.get("name", name)), body, version)
+        for (scope, kind, name, version, _), body in zip(rows, bodies, strict=True)
+    )
+    return {entry.key: entry for entry in entries}
+
+
+_decode_latest = lru_cache(maxsize=1)(_decode)  # several stages of a plan or an apply read the same rows in turn
 
 
 def _indexable(name: str) -> str:

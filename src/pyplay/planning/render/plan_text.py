@@ -129,10 +129,10 @@ class PlanText:
         task_label = ("handler: " if step["handler"] else "") + step["task"]
         task_label += f", on {step['scope']}" if step["scope"] else ""
         resources: list[JsonObject] = step["resources"] if verdict in ("none", "change") else []
-        for resource in resources:
+        shows_all = not settled or self._output.verbosity or step["replacement"]
+        shown = [resource for resource in resources if shows_all or resource["change"] != "none"]
+        for resource in shown:
             change = resource["change"]
-            if change == "none" and settled and not self._output.verbosity and not step["replacement"]:
-                continue
             name = _resource_name(resource)
             kind = "unsettled" if not settled and change in ("create", "update") else change
             name += _CAUSES.get(resource["cause"], "") + (", may change" if change == "none" and not settled else "")
@@ -147,7 +147,7 @@ class PlanText:
         yield from _preview_lines(step)
         for resource in step.get("may_remove", ()):
             yield _detail_line(f"if it runs, it removes {_format_loss(resource['loss'])}")
-        yield from diff_lines(self._output, step["diff"])
+        yield from diff_lines(self._output, step["diff"], len(shown))
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])
         if verdict in ("failure", "tolerated"):

@@ -91,10 +91,14 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
             yield f"{output.painted(one_line(f'{sign:>5} handler: {name}'), colour)}  [{note}]"
 
 
-def diff_lines(output: Output, text: str) -> Iterator[str]:
-    """Yield the lines of a unified diff, indented to stand below the line of its resource."""
+def diff_lines(output: Output, text: str, resources: int = 1) -> Iterator[str]:
+    """Yield the lines of a unified diff, indented to stand below the lines of so many `resources`."""
     lines = text.rstrip("\n").split("\n") if text.strip() else []
-    if sum(line.startswith("--- before") for line in lines) == 1 and lines[0].startswith("--- before"):
+    if (
+        resources <= 1
+        and sum(line.startswith("--- before") for line in lines) == 1
+        and lines[0].startswith("--- before")
+    ):
         lines = lines[2:]  # drop the diff's header: the resource's line already names the file
     for line in lines:
         yield " " * 8 + output.painted(printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else "")

@@ -92,13 +92,17 @@ def _measure(target):
 
 
 def _entries_if_unchanged(run, module, own_args):
-    """Return the entries of a call with `own_args`, if its dry run has no change, failure or warning. Else None."""
+    """Return the entries of a call with `own_args`, if it would bring no change, failure or warning. Else None.
+
+    As in the guard of an apply, an exact survey saves the dry run.
+    """
     common = {name: value for name, value in module.raw_args.items() if name not in module.terms["each"][0]}
     call = call_catching(Module, module.name, module.spec, dict(common, _ansible_diff=False, **own_args))
     if isinstance(call, dict):
         return None
     dry_run = SurveyedRun(run, call, True)
-    result = call_catching(run, dry_run.module)
+    is_proven = dry_run.survey.exact and dry_run.targets and all(target.is_as_wanted() for target in dry_run.targets)
+    result = {} if is_proven else call_catching(run, dry_run.module)
     if dry_run.survey_error or call.warnings or any(map(result.get, ("changed", "failed", "skipped"))):
         return None
     return dry_run.entries(result)

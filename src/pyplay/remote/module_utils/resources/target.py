@@ -80,6 +80,11 @@ class Target:
             return self.before
         return None if self.wanted is None else dict(self.derived, **self.wanted)
 
+    def is_as_wanted(self) -> bool:
+        """Whether the resource exists, and is known to have every attribute that it would have after the call."""
+        after = self.predicted()
+        return bool(self.before and after) and not self.unknown and after.items() <= self.before.items()
+
     def entry(self, after, check):
         """Return the entry for this resource.
 
