@@ -11,14 +11,17 @@ from pyplay_lab.system import LAB_DIR, LabError, run
 
 
 def bridge_up() -> None:
-    if not Path("/sys/class/net", BRIDGE).exists():
+    alias = Path("/sys/class/net", BRIDGE, "ifalias")
+    if alias.exists() and alias.read_text().strip() != str(LAB_DIR):
+        drop_bridge_if_unused()  # it outlives a lab whose hosts were killed
+    if not alias.exists():
         run("ip", "link", "add", BRIDGE, "type", "bridge", "forward_delay", "0")
         run("ip", "link", "set", BRIDGE, "alias", str(LAB_DIR))
         run("ip", "address", "add", f"{SUBNET}.1/24", "dev", BRIDGE)
         for setting, value in (("ipv4/conf/{}/forwarding", "0"), ("ipv6/conf/{}/disable_ipv6", "1")):
             with contextlib.suppress(OSError):
                 Path("/proc/sys/net", setting.format(BRIDGE)).write_text(value)
-    owner = Path("/sys/class/net", BRIDGE, "ifalias").read_text().strip()
+    owner = alias.read_text().strip()
     if owner != str(LAB_DIR):
         raise LabError(f"{BRIDGE} belongs to the lab in {owner or 'an unknown place'}; run: LAB_DIR={owner} lab down")
     run("ip", "link", "set", BRIDGE, "up")
