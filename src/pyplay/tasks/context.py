@@ -51,6 +51,7 @@ class RemoteRequest:
         templar: Renders with the task's variables.
         overlay: The loop variables, and the values that earlier items registered or set.
         private: Whether `no_log` is set.
+        keeps_invocation: Whether results keep the module's arguments in `invocation`.
         gate: The hook through which module calls are sent.
         lost: If an earlier item found the target unreachable, its error. The target is then not tried again.
         named_by_data: Whether the module's name was rendered from a fact or a result.
@@ -67,6 +68,7 @@ class RemoteRequest:
     check_mode: bool
     diff: bool
     private: bool
+    keeps_invocation: bool = False
     background: Background | None = None
     gate: Gate
     lost: HostUnreachable | None = None

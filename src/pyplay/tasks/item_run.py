@@ -474,6 +474,7 @@ class ItemRun:
                 check_mode=check_mode,
                 diff=diff,
                 private=self.outcome.private,
+                keeps_invocation=keeps_invocation,
                 background=background,
                 gate=self.gate,
                 lost=self.loop_state.lost.get(self.target),

@@ -166,6 +166,8 @@ class TaskRemote:
         module_args = _for_json(args)
         secrets = self._keep_secrets(module, module_args)
         module_args |= self._internal_arguments(module.name, destination, check_mode=check_mode)
+        if module.builtin:
+            module_args["_ansible_inject_invocation"] = self._request.keeps_invocation
         if self._open_files and module.style in ("pyplay", "python"):
             module_args["_ansible_rlimit_nofile"] = self._open_files
         if module.style == "python" or (secrets and module.style == "pyplay"):

@@ -225,6 +225,10 @@ _URL_OPTIONS = ("url", "src", "key", "deb", "checksum")
 _URL_KEYS = ("url", "src", "msg")
 
 
+def _has_login(value: object) -> bool:
+    return isinstance(value, str) and value.startswith(("http", "ftp")) and "@" in value
+
+
 def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
     """Add `changed`, `invocation` and warnings to a result, and mask the secrets in it.
 
@@ -241,20 +245,20 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
     else:
         secrets, shown = module.secrets, module.args
         warnings, deprecations = module.warnings, module.deprecations
-    shown = _mask_args(spec, shown)
     if secrets:
         secrets = no_log.longest_first(secrets)
         unmasked = {key: result[key] for key in _UNMASKED_KEYS if key in result}
         result = no_log.hide(result, secrets, keys=True)
         result.update(unmasked)
-        shown = no_log.hide(shown, secrets, keys=True)
-    for name in _URL_OPTIONS:
-        if isinstance(shown.get(name), str) and shown[name].startswith(("http", "ftp")) and "@" in shown[name]:
-            result.update(
-                {key: no_log.mask_logins(result[key]) for key in _URL_KEYS if isinstance(result.get(key), str)}
-            )
-            shown[name] = no_log.mask_logins(shown[name])
-    result["invocation"] = {"module_args": shown}
+    urls = [name for name in _URL_OPTIONS if _has_login(shown.get(name))]
+    if urls:
+        result.update({key: no_log.mask_logins(result[key]) for key in _URL_KEYS if isinstance(result.get(key), str)})
+    if raw_args.get("_ansible_inject_invocation", True):
+        shown = _mask_args(spec, shown)
+        if secrets:
+            shown = no_log.hide(shown, secrets, keys=True)
+        shown.update({name: no_log.mask_logins(shown[name]) for name in urls if name in shown})
+        result["invocation"] = {"module_args": shown}
     if warnings:
         result["warnings"] = list(result.get("warnings", ())) + no_log.hide(warnings, secrets)
     if deprecations:
