@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from typing import Any
 
 import pytest
@@ -173,3 +174,19 @@ def test_no_other_host_takes_over_a_run_once_task_whose_resource_differs(pyplay:
     plan(pyplay, "a,b", COMMAND, once)
     pyplay.write({"shared": "hotfix"})
     assert (stopped(pyplay("apply", "saved").out), (pyplay.root / "shared").read_text()) == ({"a", "b"}, "hotfix")
+
+
+@pytest.mark.long
+def test_a_host_whose_comparison_is_lost_with_its_worker_is_not_applied(pyplay):
+    python = f"""#!/bin/sh
+        pid=$PPID
+        while [ "$(ps -o comm= -p $pid)" = sh ]; do pid=$(ps -o ppid= -p $pid); done
+        rm {pyplay.root}/crash 2>/dev/null && kill -9 $pid
+        exec {sys.executable} "$@"
+    """
+    pyplay.write({"python": python})
+    variables = {"ansible_python_interpreter": str(pyplay.root / "python")}
+    plan(pyplay, "web,", COMMAND, {"copy": {"dest": f"{OWN}.conf", "content": "new"}}, vars=variables)
+    pyplay.write({"crash": ""})
+    done = pyplay("apply", "saved")
+    assert (done.code, "its worker was lost" in done.out, list(pyplay.root.glob("web.*"))) == (6, True, []), done

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict, deque
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.comparison import COMPARISON, Comparison, ComparisonRound
+from pyplay.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
 from pyplay.contract.executor import Notice, WorkerLost
 from pyplay.contract.messages import TaskResult
 from pyplay.inventory.model import LOCALHOST_NAMES
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 
 NAME = "Compare the host with the plan"
 _MAX_SHOWN = 10  # resources in one message
+_NOT_COMPARED = Comparison((Mismatch(("it was not compared, because its worker was lost",), ""),), frozenset())
 
 
 class FirstCheck:
@@ -77,9 +78,8 @@ class FirstCheck:
         context.pool.define([task])
         position = context.recorder.position
         requests = (self._request(task, host, machines, position) for host, machines in (own | early).items())
-        for result in _run_quietly(context, (work for work in requests if work.machines)):
-            if comparison := result.result.get(COMPARISON):
-                self._take(result.host, comparison, own)
+        for host, comparison in _run_quietly(context, (work for work in requests if work.machines)):
+            self._take(host, comparison, own)
         self._awaited = {self._place(machine) for machines in self._waiting.values() for machine in machines}
         if differing := [host for host in hosts if self._found.get(host)]:
             iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))
@@ -147,8 +147,8 @@ def _places(plan: Plan) -> Mapping[str, str]:
     return {**plan.locations, **{name: seen["id"] for name, seen in identities.items() if seen.get("id")}}
 
 
-def _run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterable[TaskResult]:
-    """Run `rounds`, each for one host, and yield their results. Reporters see only warnings."""
+def _run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterable[tuple[str, Comparison]]:
+    """Run `rounds`, each for one host, and yield what they find. Reporters see only warnings."""
     waiting, running = deque(rounds), 0
     while waiting or running:
         while waiting and running < max(1, context.options.forks):
@@ -159,6 +159,8 @@ def _run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterable[TaskR
                 context.reporter.warn(answer.diagnostic)
             elif isinstance(answer, WorkerLost):
                 running -= len(answer.hosts)
+                yield from ((host, _NOT_COMPARED) for host, _ in answer.hosts)
             elif isinstance(answer, TaskResult):
                 running -= 1
-                yield answer
+                if comparison := answer.result.get(COMPARISON):
+                    yield answer.host, comparison
