@@ -79,7 +79,7 @@ def test_an_apply_does_not_count_what_is_only_reported_as_changed(pyplay):
     pyplay.write({"same": "x"})
     dry = {"copy": {"dest": "dry", "content": "x"}, "check_mode": True}
     loud = {"copy": {"dest": "same", "content": "x"}, "changed_when": True}
-    assert "Applied: no changes; 1 action." in apply(pyplay, dry, loud, {"command": "true"})
+    assert "Applied: 1 action." in apply(pyplay, dry, loud, {"command": "true"})
 
 
 def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):

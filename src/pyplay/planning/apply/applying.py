@@ -26,7 +26,7 @@ from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
-from pyplay.planning.render.plan_text import pluralize
+from pyplay.planning.render.plan_text import pluralize, with_actions
 from pyplay.playbook.addresses import stable_address
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
@@ -142,10 +142,8 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     replaced = sum(count for host, count in applier.successors.items() if not applier.keeps_old_resources(host, code))
     counts |= {"created": max(0, counts["created"] - replaced), "replaced": counts["replaced"] + replaced}
     failed = f" ({applier.failed_actions} failed)" if applier.failed_actions else ""
-    changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count) or "no changes"
-    yield f"Applied{'' if is_complete else ' apart from that'}: {changes}" + (
-        f"; {pluralize(applier.actions, 'action')}{failed}." if applier.actions else "."
-    )
+    changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count)
+    yield f"Applied{'' if is_complete else ' apart from that'}: {with_actions(changes, applier.actions)}{failed}."
 
 
 def _format_task_names(steps: Sequence[Step]) -> str:

@@ -227,9 +227,13 @@ def summary(document: JsonObject) -> str:
         return f"No plan was made: {left_out}."
     if not document["has_work"] and not in_part:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{end}"
-    changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name]) or "no changes"
-    actions = f"; {pluralize(totals['actions'], 'action')}" if totals["actions"] else ""
-    return f"Plan for {planned}: {changes}{actions}.{end}"
+    changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name])
+    return f"Plan for {planned}: {with_actions(changes, totals['actions'])}.{end}"
+
+
+def with_actions(changes: str, actions: int) -> str:
+    """Return the counted `changes` of a summary, followed by the number of `actions`, which may change anything."""
+    return "; ".join(filter(None, (changes, pluralize(actions, "action") if actions else ""))) or "no changes"
 
 
 def pluralize(count: int, noun: str) -> str:
