@@ -22,6 +22,7 @@ class CallState(Enum):
     RUNNING = auto()  # the host has been told to cancel it, and it goes on
     CANCELLED = auto()
     FINISHED = auto()
+    BROKEN_OFF = auto()  # it has failed on a network device, which may have carried out any part of it
 
 
 class Stoppable(Protocol):

@@ -275,9 +275,9 @@ class TaskRun:
                 self._hooks.item_ended()
                 if self.context.options.reports_activity:
                     self.context.emit(Activity(self.host, self.task.id, "items", len(results), len(loop.items)))
-                has_left = _has_left(self._sent.pop(id(item_vars), []))
+                in_doubt = _is_in_doubt(ended, self._sent.pop(id(item_vars), []))
                 if ended.include is None and self._hooks.is_live and not ended.was_reported:
-                    self._emit(ended, label, in_doubt=ended.was_cut_off and has_left)
+                    self._emit(ended, label, in_doubt=in_doubt)
                 self._reported += 1
                 if stop:
                     break
@@ -433,7 +433,7 @@ class TaskRun:
             ended=time(),
             touched=self._touched(changed, private=private) if changed else (),
             check_mode=bool(changed) and all(ended.check_mode for ended in changed),
-            in_doubt=merged.was_cut_off and any(map(_has_left, self._sent.values())),
+            in_doubt=any(_is_in_doubt(merged, sent) for sent in self._sent.values()),
         )
         if self.templates:
             finished = await self._with_projections(finished, result)
@@ -551,6 +551,11 @@ class RunMode:
 
 
 PLAIN_MODE = RunMode()
+
+
+def _is_in_doubt(ended: ItemOutcome, sent: list[CallStatus]) -> bool:
+    """Whether it is unknown how far the calls of an item have got."""
+    return _has_left(sent) if ended.was_cut_off else any(status.state is CallState.BROKEN_OFF for status in sent)
 
 
 def _has_left(sent: list[CallStatus]) -> bool:

@@ -134,9 +134,11 @@ class CliConnection:
 
     def _connect(self) -> Any:
         try:
-            return super()._connect()
+            super()._connect()
         except AnsibleConnectionFailure as error:  # the device may be waiting for a password, or still have its pager
             self.link.fail(str(error))
+        self.link.is_established = True
+        return self
 
     def receive(self, command: bytes | None = None, *args: Any, **kwargs: Any) -> Any:
         """Return the answer to `command`. The device may hang up once it is confirmed that it shall restart."""

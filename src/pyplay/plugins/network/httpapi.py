@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from functools import partial
 from typing import TYPE_CHECKING, Any
-from urllib.error import HTTPError
+from urllib.error import HTTPError, URLError
+
+from pyplay.plugins.network.link import UNANSWERED
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -19,12 +21,17 @@ def open_within(link: Link, open_url: Callable[..., Any], url: str, **options: A
     except HTTPError as error:
         _limited(link, error)
         raise
-    except OSError:
+    except URLError as error:
+        may_have_arrived = isinstance(error.reason, ConnectionResetError | TimeoutError)
+        link.is_established |= may_have_arrived
         link.check()
+        if may_have_arrived:
+            link.fail(UNANSWERED)
         raise
 
 
 def _limited(link: Link, response: Any) -> Any:
+    link.is_established = True
     response.read = partial(_read, link, getattr(response, "read1", response.read))
     return response
 

@@ -21,6 +21,7 @@ T = TypeVar("T")
 
 MAX_ANSWER = 32 << 20
 """The bytes that a device may send in answer to one request."""
+UNANSWERED = "the device has closed the session before it had answered; the command may have run"
 _MAX_SHOWN = 200  # bytes of a device's last line; a longer one is not cut, because half a secret would not be masked
 _PAGERS = (b"--more", b"-- more", b"(more", b"<--- more", b"(end)")
 _numbers = count()
@@ -36,6 +37,7 @@ class Link:
     Attributes:
         failure: Why the session has ended, or "".
         was_closed: Whether the device has ended it.
+        is_established: Whether the login is complete, so that requests reach the device.
     """
 
     def __init__(self, connections: Connections, login: ConnectionOptions) -> None:
@@ -48,7 +50,7 @@ class Link:
         self._arrived: SimpleQueue[bytes] = SimpleQueue()
         self._seconds = self._deadline = 0.0
         self._size, self._tail, self._has_terminal = 0, b"", False
-        self.failure, self.was_closed = "", False
+        self.failure, self.was_closed, self.is_established = "", False, False
 
     def allow(self, seconds: float) -> None:
         """Begin a request, which may take `seconds`. 0 means no limit."""
@@ -140,7 +142,7 @@ class Link:
         """Wait for the device's output, and return all that has arrived."""
         while not (data := self.poll(self.check())):
             if self.was_closed and self._arrived.empty():
-                self.fail("the device has closed the session before it had answered; the command may have run")
+                self.fail(UNANSWERED)
         return data
 
     def poll(self, seconds: float) -> bytes:

@@ -43,7 +43,7 @@ class _Session(Session):
         except SyntaxError:
             link.fail("the device's greeting is not NETCONF; check ansible_port")
         self._is_chunked = _CHUNKED in self._server_capabilities and _CHUNKED in self.client_capabilities
-        self._connected = True
+        self._connected = link.is_established = True
 
     def send(self, message: str) -> None:
         self._write(message)

@@ -41,15 +41,27 @@ class TaskOptions(NamedTuple):
 
 
 class Session:
-    """The connection plugin in `file`, which is created when it is first called. One thread at a time may use it."""
+    """The connection plugin in `file`, which is created when it is first called. One thread at a time may use it.
+
+    `broken_off` counts the failed calls that the device may have carried out in part: those that have lost the session,
+    and edits on a command line, which go line by line.
+    """
 
     def __init__(self, plugins: DevicePlugins, file: PluginFile, link: Link) -> None:
         self._plugins, self._file, self.link = plugins, file, link
         self._plugin: Any = None
         self._options: TaskOptions | None = None
+        self.broken_off = 0
 
     def answer(self, options: TaskOptions, method: str, args: Any, kwargs: Any) -> JsonObject:
         """Call a method of the plugin, and return the `result` or the `error` as JSON-RPC does."""
+        answer = self._call(options, method, args, kwargs)
+        if "error" in answer and self.link.is_established:
+            edits_lines = isinstance(self._plugin, CliConnection) and method.startswith("edit_")
+            self.broken_off += edits_lines or not self.is_usable
+        return answer
+
+    def _call(self, options: TaskOptions, method: str, args: Any, kwargs: Any) -> JsonObject:
         try:
             plugin = self._prepared(options)
             if method.startswith("_") or (function := getattr(plugin, method, None)) is None:
