@@ -34,6 +34,8 @@ DEVICE_KINDS = {
     for spelling in (*_spellings(name), f"ansible.netcommon.{name}")
 }
 """The connections to network devices, each with its short name."""
+DEVICE_ACTIONS = ("", "gather_facts")
+"""The built-in names of the actions that reach a device, with "" for all third-party ones. Others run locally."""
 
 WINDOWS_KINDS = ("winrm", "psrp")
 NETWORK_KINDS = ("grpc", "persistent")

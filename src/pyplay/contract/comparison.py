@@ -17,6 +17,8 @@ COMMANDS = "device_commands"
 """The key under which the last part of a probe's `diff` lists the commands predicted for a network device."""
 DEVICE_STATE = "device_state"
 """The key beside COMMANDS with a checksum of the state that the module found, if it reports one."""
+UNWRITTEN_BACKUP = "unwritten_backup"
+"""The key of a probe's result with the path at which the real call would save a device's configuration."""
 
 
 class Mismatch(NamedTuple):

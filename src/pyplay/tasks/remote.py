@@ -15,6 +15,7 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.connection.base import DEFAULT_SHELL, CommandConnection, Completed
+from pyplay.connection.kinds import DEVICE_ACTIONS
 from pyplay.connection.peer import Peer, host_key_of
 from pyplay.contract.hints import add_become_hint
 from pyplay.contract.values import variable
@@ -68,7 +69,6 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
-_FOR_DEVICES = ("", "gather_facts")  # third-party modules; other built-in ones run on the controller
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
 _MAX_MODULE_SECRETS = 1000
 _USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
@@ -163,15 +163,7 @@ class TaskRemote:
         gate.before_call(module, destination, args)
         runner = await self._access.connections.runner(destination, self._request.owner)
         await self._close_blocking_runners(module.name, args, destination)
-        module_args = _for_json(args)
-        secrets = self._keep_secrets(module, module_args)
-        module_args |= self._internal_arguments(module.name, destination, check_mode=check_mode)
-        if module.builtin:
-            module_args["_ansible_inject_invocation"] = self._request.keeps_invocation
-        if self._open_files and module.style in ("pyplay", "python"):
-            module_args["_ansible_rlimit_nofile"] = self._open_files
-        if module.style == "python" or (secrets and module.style == "pyplay"):
-            module_args["_ansible_secrets"] = secrets  # to be left out of the host's log
+        module_args = self._for_host(module, args, destination, check_mode=check_mode)
         interpreters = (
             await self._context.evaluator.run(self._interpreters, module, destination.connection.kind)
             if module.shebang_program
@@ -221,6 +213,21 @@ class TaskRemote:
         self._note_interpreter(result, runner, destination)
         self._answered = destination, runner
         return result
+
+    def _for_host(
+        self, module: BuiltModule, args: ModuleOptions, destination: Destination, *, check_mode: bool | None
+    ) -> dict[str, Any]:
+        """Return `args` as they are sent, with the internal arguments."""
+        module_args = _for_json(args)
+        secrets = self._keep_secrets(module, module_args)
+        module_args |= self._internal_arguments(module.name, destination, check_mode=check_mode)
+        if module.builtin:
+            module_args["_ansible_inject_invocation"] = self._request.keeps_invocation
+        if self._open_files and module.style in ("pyplay", "python"):
+            module_args["_ansible_rlimit_nofile"] = self._open_files
+        if module.style == "python" or (secrets and module.style == "pyplay"):
+            module_args["_ansible_secrets"] = secrets  # to be left out of the host's log
+        return module_args
 
     def _check_facts(self, result: Result, rule: FactRule) -> None:
         """Remove the facts that `rule` does not allow, and note those that it does not expect."""
@@ -456,7 +463,7 @@ class TaskRemote:
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
         """Return the task's connection options, and its become options (None if it runs as the login user)."""
         destination = await self._prepare()
-        is_for_device = destination.is_device and traits_of(self._request.task.resolved_action).name in _FOR_DEVICES
+        is_for_device = destination.is_device and traits_of(self._request.task.resolved_action).name in DEVICE_ACTIONS
         if is_for_device and (device := await self.device()):
             return device.route, device.become
         return destination.connection, destination.become

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.long
 
 
 class Restconf(BaseHTTPRequestHandler):
-    """Keeps what is put. The path `endless` has no end."""
+    """Keeps what is put. The path `endless` has no end, and a put to `mute` gets no answer."""
 
     def do_GET(self):
         if self.path.endswith("endless"):
@@ -30,7 +30,8 @@ class Restconf(BaseHTTPRequestHandler):
 
     def do_PUT(self):
         self.server.data[self.path] = self.rfile.read(int(self.headers["Content-Length"]))
-        self.answer(204, b"")
+        if not self.path.endswith("mute"):
+            self.answer(204, b"")
 
     def answer(self, status, body):
         self.server.logins.add(self.headers["Authorization"])
@@ -65,6 +66,9 @@ def test_restconf(rack):
         """
         try:
             rack.play(tasks)
+            mute = """- ansible.netcommon.restconf_config: {path: /data/mute, method: put, content: '{"a": 1}'}"""
+            assert "may have run" in rack.play(mute, code=2)
+            assert "is unknown" in rack.run("resume", code=None)
         finally:
             server.shutdown()
     assert len(server.logins) == 2

@@ -252,6 +252,33 @@ def test_resume_goes_on_at_the_rejected_line(rack):
     assert (NTP in switch.config, switch.heard.count("write memory")) == (True, 1)
 
 
+@pytest.mark.parametrize(("answer", "seconds"), [(INVALID, 60), (_never, 3), (_drop, 60)])
+def test_resume_asks_about_an_edit_that_broke_off_and_runs_its_handler(rack, answer, seconds):
+    switch = rack.add(command_timeout=seconds)
+    switch.answers[NTP] = answer
+    handlers = [{"name": "save", "cisco.ios.ios_command": {"commands": "write memory"}}]
+    rack.play(f"{SET_NTP}  notify: save", code=2, handlers=handlers)
+    switch.config[NTP] = {}
+    assert "is unknown" in rack.run("resume", code=None)
+    rack.run("resume", "--yes")
+    assert (switch.heard.count(NTP), switch.heard.count("write memory")) == (1, 1)
+
+
+def test_a_failed_login_leaves_nothing_in_doubt(rack):
+    switch = rack.add(become_password="not-the-secret")
+    rack.play(SET_NTP, code=2)
+    assert "is unknown" not in rack.run("resume", code=2)
+    assert switch.logins == 2
+
+
+def test_an_apply_says_that_a_rejected_edit_may_be_partly_applied(rack):
+    switch = rack.add()
+    switch.answers[NTP] = INVALID
+    rack.write(f"- cisco.ios.ios_config: {{lines: [logging host one, {NTP}]}}")
+    assert "Perhaps partly applied on sw1" in rack.run("apply", "site.yml", "--auto-approve", code=2)
+    assert "logging host one" in switch.config
+
+
 def test_a_worker_of_the_zone_holds_the_session(rack, tmp_path):
     switch = rack.add()
     rack.pyplay.write({"host_vars/sw1.yml": "pyplay_zone: east"})

@@ -41,6 +41,7 @@ class Datastores(Shell):
                 if rpc := re.search(r'(message-id="[^"]*")[^>]*><(?:\w+:)?([\w-]+)', request):
                     self.switch.heard.append(rpc[2])
                     body = "<data><a/></data>" if rpc[2] == "get-config" else "<ok/>"
+                    body = self.switch.answers.get(rpc[2], body)
                     self.write(f"<rpc-reply {space} {rpc[1]}>{body}</rpc-reply>]]>]]>")
         self.process.exit(0)
 
@@ -52,10 +53,69 @@ class Datastores(Shell):
 def test_a_plan_leaves_no_netconf_edit_and_the_apply_makes_it(rack, options, planned):
     device = rack.add(shell=Datastores, connection="netconf", network_os=None, become=None)
     rack.write(f"- ansible.netcommon.netconf_config: {{content: '<config><b/></config>', {options}}}")
-    rack.run("plan", "site.yml", "-o", "site.plan")
+    assert "edit-config of the" in rack.run("plan", "site.yml", "-o", "site.plan")
     assert [name for name in device.heard if name in ("edit-config", "discard-changes", "commit")] == planned
     rack.run("apply", "site.plan")
     assert [name for name in device.heard if name in ("edit-config", "discard-changes")][-1] == "edit-config"
+
+
+@pytest.mark.long
+def test_a_candidate_that_cannot_be_locked_is_not_probed(rack):
+    device = rack.add(shell=Datastores, connection="netconf", network_os=None, become=None)
+    rack.write("- ansible.netcommon.netconf_config: {content: '<config><b/></config>', lock: never}")
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    writes = ["lock", "edit-config", "discard-changes", "unlock"]
+    assert [name for name in device.heard if name in writes] == writes
+    device.heard.clear()
+    error = "<error-tag>lock-denied</error-tag><error-severity>error</error-severity><error-message>no</error-message>"
+    device.answers["lock"] = f"<rpc-error>{error}</rpc-error>"
+    assert "may hold uncommitted edits" in rack.run("plan", "site.yml")
+    assert "can no longer be compared" in rack.run("apply", "site.plan", code=6)
+    assert [name for name in device.heard if name in writes] == ["lock", "lock"]
+
+
+@pytest.mark.long
+def test_a_source_that_is_edited_after_the_plan_is_not_sent(rack):
+    switch = rack.add()
+    rack.pyplay.write({"lines.cfg": "logging host one\n"})
+    rack.write("- cisco.ios.ios_config: {src: lines.cfg}")
+    assert "Plan for 1 host: 1 action." in rack.run("plan", "site.yml", "-o", "site.plan")
+    rack.pyplay.write({"lines.cfg": "logging host two\n"})
+    assert "now: logging host two" in rack.run("apply", "site.plan", code=6)
+    assert "configure terminal" not in switch.heard
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("files", [{}, {"made/lines.cfg": "logging host stale\n"}])
+def test_a_source_that_an_earlier_task_writes_is_undecided(rack, files):
+    switch = rack.add()
+    rack.pyplay.write(files)
+    rack.write("""
+        - file: {path: "{{ playbook_dir }}/made", state: directory}
+        - {name: render, copy: {content: logging host new, dest: "{{ playbook_dir }}/made/lines.cfg"}}
+        - cisco.ios.ios_config: {src: made/lines.cfg}
+    """)
+    assert "a file on the controller after" in rack.run("plan", "site.yml", "-o", "site.plan")
+    rack.run("apply", "site.plan")
+    assert [line for line in switch.heard if line.startswith("logging")] == ["logging host new"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("options", ["{}", "{filename: sw1.cfg}"])
+def test_a_plan_writes_no_backup_and_knows_that_the_apply_will(rack, options):
+    rack.add()
+    rack.write(f"""
+        - cisco.ios.ios_config: {{backup: true, backup_options: {options}}}
+          register: saved
+        - find: {{paths: "{{{{ playbook_dir }}}}/backup"}}
+          register: found
+        - assert: {{that: found.matched == 1}}
+        - copy: {{src: "{{{{ saved.backup_path }}}}", dest: "{{{{ playbook_dir }}}}/latest.cfg"}}
+    """)
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    assert not (rack.pyplay.root / "backup").exists()
+    rack.run("apply", "site.plan")
+    assert "hostname sw1" in (rack.pyplay.root / "latest.cfg").read_text()
 
 
 @pytest.mark.long

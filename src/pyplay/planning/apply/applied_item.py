@@ -195,10 +195,6 @@ class AppliedItem:
             return to_stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._verify_unchanged(call)
-        if self._settled and configures_device(step):
-            lines = await changed_commands(step, self._item.context, self._recorder.probe_request())
-            if lines:
-                raise _contradiction(lines)
         self._planned_step = self._reference = step
         self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
         result = await proceed(call)
@@ -346,6 +342,10 @@ class AppliedItem:
         if self._exemption.granted:  # reading a template file may grant the exemption after the step was found
             self._planned_calls.clear()
         approved = self._planned_calls.pop(_call_key(call.name, call.args), None)
+        if approved and self._settled and (step := self._planned_step) and configures_device(step):
+            lines = await changed_commands(step, call.args, self._item.context, self._recorder.probe_request())
+            if lines:
+                raise _contradiction(lines)
         # An async job reports a contradiction in a later status call.
         self._last_planned_call = approved or self._last_planned_call
         await (self._announce_planned(call, approved) if approved else self._announce_unplanned(call))

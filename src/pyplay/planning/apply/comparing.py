@@ -88,7 +88,8 @@ class ComparisonRun:
         for step in filter(configures_device, self._terms.plan.hosts[self._host].steps):
             if (step.scope or self._host) in self._work.machines and (step.is_work or not self._terms.no_refresh):
                 with suppress(*_CANNOT_PROBE):
-                    if lines := await changed_commands(step, self._context, self._remote_of(step).request):
+                    request = self._remote_of(step).request
+                    if lines := await changed_commands(step, step.calls[0].args, self._context, request):
                         mismatches.append(Mismatch(tuple(lines), step.address if step.once and step.scope else ""))
         return mismatches
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.planning.model.steps import Step
-    from pyplay.source.shapes import Result
+    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.context import RemoteRequest, TaskContext
 
 _MAX_SHOWN = 10  # commands of each side
@@ -25,12 +25,17 @@ def configures_device(step: Step) -> bool:
     return bool(step.diffs) and COMMANDS in step.diffs[-1] and len(step.calls) == 1
 
 
-async def changed_commands(step: Step, context: TaskContext, request: RemoteRequest) -> list[str]:
-    """Run the call of `step` in check mode, and return lines that say how it differs from the plan, if it does."""
+async def changed_commands(step: Step, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> list[str]:
+    """Run the module of `step` in check mode, and return lines that say how it differs from the plan, if it does.
+
+    `args` hold what an action plugin has read by itself, such as the file `src`.
+    """
     (call,), remote = step.calls, context.remote(replace(request, check_mode=True, diff=True))
-    result = (await examine(remote, call.module, call.args, Terms())).result
+    result = (await examine(remote, call.module, args, Terms())).result
     if result.get("failed"):  # the task itself will say why
         return []
+    if result.get("skipped"):
+        return [f"'{step.name}' can no longer be compared with the plan; a new plan says why"]
     (*planned_diffs, planned), (*diffs, now) = step.diffs, content_diffs(result.get("diff"))
     old, new = planned[COMMANDS], now[COMMANDS]
     if DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE) and sorted(old) == sorted(new):

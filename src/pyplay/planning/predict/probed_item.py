@@ -7,12 +7,13 @@ its relevant parts are sent along with each call.
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionCall, ActionFailed
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content
 from pyplay.actions.registry import action_of
+from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, BecomeError
 from pyplay.planning.model.forecast import (
@@ -45,6 +46,7 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.remote import TaskRemote
     from pyplay.templating.templar import Templar
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
@@ -186,7 +188,19 @@ class ItemProbe:
         """Run the action. A file with partly unknown content is probed with the known part."""
         if unknown_in(call.args.get("validate")) is not None:  # check mode does not validate
             call = replace(call, args={name: value for name, value in call.args.items() if name != "validate"})
+        if not traits_of(call.task.resolved_action).name and await cast("TaskRemote", call.remote).device():
+            return await self._run_on_device(call)
         answer, self.unknown_content = await run_with_known_content(call)
+        return answer
+
+    async def _run_on_device(self, call: ActionCall) -> Result:
+        """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""
+        source, controller = call.args.get("src"), self.journal.forecast(CONTROLLER)
+        if isinstance(source, str) and (cause := controller.writes_file_named_in(source)):
+            Unknown(f"a file on the controller after '{cause}'").refuse()
+        answer, _ = await run_with_known_content(call)
+        if backup := answer.pop(UNWRITTEN_BACKUP, None):
+            self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup,)))
         return answer
 
     def defer_if_fixable(self, error: Exception) -> None:

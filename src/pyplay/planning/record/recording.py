@@ -12,6 +12,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.actions.base import ActionRefused
+from pyplay.connection.kinds import DEVICE_ACTIONS, DEVICE_KINDS
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
 from pyplay.ledger.model import ENVIRONMENT, Key
@@ -223,10 +224,11 @@ class ItemRecorder:
         try:
             there = context.variables.templar(target, self.item.play, task)
             kind = variable(there, "ansible_connection") or there.resolve(task.connection)
-            local = short_name(str(kind or context.options.connection or context.settings.transport)) == "local"
         except AuthorError:
-            local = False
-        return CONTROLLER if local else str.__str__(target)
+            return str.__str__(target)
+        kind = short_name(str(kind or context.options.connection or context.settings.transport))
+        stays_here = kind in DEVICE_KINDS and traits_of(task.resolved_action).name not in DEVICE_ACTIONS
+        return CONTROLLER if kind == "local" or stays_here else str.__str__(target)
 
     # -- its calls -----------------------------------------------------------------------------------------------
 

@@ -24,7 +24,7 @@ from pyplay.plugins.network.importing import PrivateImporter
 from pyplay.plugins.network.link import Link
 from pyplay.plugins.network.loading import DevicePlugins
 from pyplay.plugins.network.modules import is_for_devices, run_module
-from pyplay.plugins.network.probing import NetconfProbe, WouldWrite, keep_named_backup, only_shows, unchecked_commands
+from pyplay.plugins.network.probing import NetconfProbe, WouldWrite, only_shows, unchecked_commands, write_no_backup
 from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.sanitizer import add_deprecators
@@ -246,12 +246,13 @@ class Device:
         if background and not background.poll:
             raise ActionRefused("a task on a network device cannot have `poll: 0`, because it needs the only session")
         is_probe = terms is not None and args["_ansible_check_mode"]
+        is_guarded = is_probe and self.file.name.endswith("netconf")
         if terms and terms.get("measure") and is_probe and (unchecked := unchecked_commands(file.name, args)):
             return _not_probed(unchecked, args)
 
         def work(session: Session) -> Any:
             keep_secret = partial(self._secrets.add, derived=True)
-            plain, is_guarded = partial(session.answer, self._options), is_probe and self.file.name.endswith("netconf")
+            plain = partial(session.answer, self._options)
             try:
                 with NetconfProbe(plain) if is_guarded else nullcontext(plain) as answer:
                     socket = SocketPath(self.route.host, answer)
@@ -262,6 +263,8 @@ class Device:
         if isinstance(ended := await self._in_session(work, printed), WouldWrite):
             return _not_probed([str(ended)], args)
         result = await self._accept(ended)
+        if is_guarded and read_boolean(args.get("commit", True)) is False and not result.get("failed"):
+            return _not_probed(["edit-config of the candidate, without a commit"], args)  # it never reports a change
         add_deprecators(result.get("deprecations", []), file.name)
         commands, diff = commands_in(result), result.get("diff")
         if args["_ansible_diff"] and commands and not (any(diff.values()) if is_map(diff) else diff):
@@ -272,7 +275,7 @@ class Device:
             result["diff"] = [*([diff] if is_map(diff) else diff or ()), {COMMANDS: commands, **state, **note}]
         return result | {NO_JOB_KEY: True} if background else result
 
-    keep_named_backup = staticmethod(keep_named_backup)
+    write_no_backup = staticmethod(write_no_backup)
 
     @staticmethod
     def only_reads(method: str, kwargs: JsonObject) -> bool:
@@ -295,10 +298,11 @@ class Device:
         async with devices.session(self, request.owner) as session:
             devices.access.before_call()
             request.sent.append(status)
+            broken_off = session.broken_off
             try:
                 with devices.access.calls.tracking(request.owner, request.task.id, status):
                     result = await devices.threads.run(partial(work, session), printed or io.StringIO())
             except ThreadError as error:
                 raise error.raised from None
-        status.state = CallState.FINISHED
+            status.state = CallState.BROKEN_OFF if session.broken_off > broken_off else CallState.FINISHED
         return result

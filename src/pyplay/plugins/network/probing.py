@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from pathlib import PurePosixPath
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -41,14 +42,18 @@ def only_shows(command: str) -> bool:
 
 
 class WouldWrite(BaseException):
-    """A probe was about to edit a datastore other than the candidate. No module catches a BaseException."""
+    """A probe was about to make an edit that it could not take back. No module catches a BaseException."""
 
 
 class NetconfProbe:
-    """Passes a module's calls to `answer`. On exit, it takes back what the module has left in the candidate."""
+    """Passes a module's calls to `answer`, and lets it edit only a locked candidate. Raises WouldWrite.
+
+    A candidate that holds uncommitted edits cannot be locked (RFC 6241, 7.5), so only the module's own are discarded.
+    """
 
     def __init__(self, answer: Callable[[str, Any, Any], JsonObject]) -> None:
-        self._answer, self._has_edits = answer, False
+        self._answer = answer
+        self._is_locked = self._has_edits = False
 
     def __enter__(self) -> Callable[[str, Any, Any], JsonObject]:
         return self._call
@@ -56,22 +61,31 @@ class NetconfProbe:
     def _call(self, method: str, args: Any, kwargs: Any) -> JsonObject:
         if method in _SENT_TO_CANDIDATE and (target := kwargs.get("target", "candidate")) != "candidate":
             raise WouldWrite(f"edit-config of the datastore {target}")
-        self._has_edits = method in _SENT_TO_CANDIDATE or (self._has_edits and method != "discard_changes")
-        return self._answer(method, args, kwargs)
+        if method in (*_SENT_TO_CANDIDATE, "discard_changes"):
+            if not self._is_locked and "error" in self._call("lock", (), {"target": "candidate"}):
+                raise WouldWrite("edit-config of the candidate, which cannot be locked: it may hold uncommitted edits")
+            self._has_edits = method != "discard_changes"
+        if method == "unlock" and self._has_edits:
+            self._call("discard_changes", (), {})
+        answer = self._answer(method, args, kwargs)
+        if method in ("lock", "unlock") and "error" not in answer and kwargs.get("target", "candidate") == "candidate":
+            self._is_locked = method == "lock"
+        return answer
 
     def __exit__(self, *_: object) -> None:
-        if self._has_edits:
-            self._answer("discard_changes", (), {})
+        if self._is_locked:
+            self._call("unlock", (), {"target": "candidate"})
 
 
-def keep_named_backup(action: Any, args: ModuleOptions) -> None:
-    """Keep the `action` plugin of a task with `args` from replacing a backup that has a fixed name."""
-    if not is_map(options := args.get("backup_options")) or not options.get("filename"):
-        return
+def write_no_backup(action: Any, args: ModuleOptions) -> None:
+    """Keep the `action` plugin of a task with `args` from writing a backup."""
 
-    def name_only(result: Result, *_: object, **__: object) -> None:
+    def predict(result: Result, *_: object, **__: object) -> None:
         result.pop("__backup__", None)
+        options: ModuleOptions = args.get("backup_options") or {}
         directory = options.get("dir_path") or f"{action._get_working_path()}/backup"  # noqa: SLF001
-        result["backup_path"] = str(PurePosixPath(directory, options["filename"]))
+        path = Path(directory, options.get("filename") or "a file named after the time")
+        result[UNWRITTEN_BACKUP] = str(path.resolve())
+        result |= {"backup_path": str(path)} if options.get("filename") else {"changed": True}
 
-    action._handle_backup_option = name_only  # noqa: SLF001
+    action._handle_backup_option = predict  # noqa: SLF001

@@ -155,7 +155,7 @@ class ActionRun:
             shared_loader_obj=None,
         )
         if self._device is not None and self._context.options.planning:
-            self._device.keep_named_backup(plugin, call.args)
+            self._device.write_no_backup(plugin, call.args)
         if not plugin._supports_check_mode:  # noqa: SLF001
             host.stop_plan("it does not support check mode")
         try:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.config.setting import SettingKind
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.containers.registry import ALL_ENGINES, ENGINES, unsupported_kind_hint
+from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.connection.login.names import check_no_option
 from pyplay.content.collection_homes import home_hint
 from pyplay.content.plugin_refusals import unsupported_reason
@@ -42,7 +43,7 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     if engine is not None:
         return engine.name
     problem = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
-    kinds = sorted((*_NON_ENGINE_KINDS, *(engine.name for engine in ALL_ENGINES)))
+    kinds = sorted({*_NON_ENGINE_KINDS, *DEVICE_KINDS.values(), *(engine.name for engine in ALL_ENGINES)})
     hint = (
         unsupported_kind_hint(kind)
         or home_hint("connection", kind)
