@@ -17,6 +17,7 @@ from pyplay.connection.base import SUBSYSTEM
 if TYPE_CHECKING:
     from pyplay.plugins.network.link import Link
 
+_PAUSE_AFTER_HELLO = 0.1  # seconds; netconfd overlooks a request that it reads together with the hello
 _CHUNKED = "urn:ietf:params:netconf:base:1.1"
 _END = b"]]>]]>"
 _CHUNK_HEAD = re.compile(rb"\s*#(#|[1-9]\d{0,9})\n")
@@ -43,6 +44,7 @@ class _Session(Session):
         except SyntaxError:
             link.fail("the device's greeting is not NETCONF; check ansible_port")
         self._is_chunked = _CHUNKED in self._server_capabilities and _CHUNKED in self.client_capabilities
+        self._unread += link.poll(_PAUSE_AFTER_HELLO)
         self._connected = link.is_established = True
 
     def send(self, message: str) -> None:
