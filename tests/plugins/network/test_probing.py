@@ -75,14 +75,67 @@ def test_a_candidate_that_cannot_be_locked_is_not_probed(rack):
 
 
 @pytest.mark.long
-def test_a_source_that_is_edited_after_the_plan_is_not_sent(rack):
+@pytest.mark.parametrize("first", ["command: 'true'", "cisco.ios.ios_config: {lines: [logging host first]}"])
+def test_a_source_that_is_edited_after_the_plan_is_not_sent(rack, first):
     switch = rack.add()
     rack.pyplay.write({"lines.cfg": "logging host one\n"})
-    rack.write("- cisco.ios.ios_config: {src: lines.cfg}")
-    assert "Plan for 1 host: 1 action." in rack.run("plan", "site.yml", "-o", "site.plan")
+    rack.write(f"- {first}\n- cisco.ios.ios_config: {{src: lines.cfg}}")
+    assert "Plan for 1 host: 2 actions." in rack.run("plan", "site.yml", "-o", "site.plan")
     rack.pyplay.write({"lines.cfg": "logging host two\n"})
     assert "now: logging host two" in rack.run("apply", "site.plan", code=6)
-    assert "configure terminal" not in switch.heard
+    assert "logging host two" not in switch.heard
+
+
+@pytest.mark.long
+def test_a_device_that_the_first_comparison_missed_gets_only_planned_commands(rack):
+    async def hang_up_once(_):
+        del switch.answers["show running-config"]
+        raise EOFError
+
+    switch = rack.add()
+    switch.config["logging host two"] = {}
+    rack.write("- {cisco.ios.ios_config: {lines: ['logging host {{ item }}']}, loop: [one, two]}")
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    del switch.config["logging host two"]
+    switch.answers["show running-config"] = hang_up_once
+    assert "now: logging host two" in rack.run("apply", "site.plan", code=6)
+    assert [line for line in switch.heard if line.startswith("logging")] == ["logging host one"]
+
+
+@pytest.mark.long
+def test_an_apply_does_not_repeat_a_failed_login_for_each_task(rack):
+    async def hang_up(_):
+        raise EOFError
+
+    switch = rack.add()
+    rack.write("- cisco.ios.ios_config: {lines: [logging host one]}\n" * 4)
+    rack.run("plan", "site.yml", "-o", "site.plan")
+    switch.answers["enable"], switch.logins = hang_up, 0
+    assert "closed the session" in rack.run("apply", "site.plan", code=2)
+    assert switch.logins == 2
+
+
+@pytest.mark.long
+def test_a_plan_shows_the_commands_of_a_module_whose_diff_is_against_something_else(rack):
+    rack.add()
+    rack.write("- cisco.ios.ios_config: {lines: [logging host one], diff_against: intended, intended_config: end}")
+    assert "logging host one" in rack.run("plan", "site.yml")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("task", "afterwards"),
+    [
+        ("ios_config: {backup: true, backup_options: {filename: a}}", "Nothing to do"),
+        ("ansible.netcommon.cli_backup: {filename: a}", "1 action"),  # it has no check mode
+    ],
+)
+def test_a_named_backup_is_planned_unless_it_is_known_to_be_current(rack, task, afterwards):
+    rack.add()
+    rack.write(f"- {{{task}, notify: keep}}", handlers=[{"name": "keep", "command": "cp backup/a kept"}])
+    rack.run("apply", "site.yml", "--auto-approve")
+    assert "hostname sw1" in (rack.pyplay.root / "kept").read_text()
+    assert afterwards in rack.run("plan", "site.yml")
 
 
 @pytest.mark.long

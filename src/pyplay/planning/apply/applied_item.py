@@ -85,6 +85,7 @@ class TaskChecks:
     Attributes:
         trail: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
+        confirmed: As in `comparing.ComparisonTerms`.
     """
 
     run: TaskRun
@@ -93,6 +94,7 @@ class TaskChecks:
     exemption: PlanExemption
     trail: ReadTrail | None
     rereads: dict[int, Reread]
+    confirmed: set[int]
 
     def hides_values(self) -> bool:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""
@@ -342,10 +344,8 @@ class AppliedItem:
         if self._exemption.granted:  # reading a template file may grant the exemption after the step was found
             self._planned_calls.clear()
         approved = self._planned_calls.pop(_call_key(call.name, call.args), None)
-        if approved and self._settled and (step := self._planned_step) and configures_device(step):
-            lines = await changed_commands(step, call.args, self._item.context, self._recorder.probe_request())
-            if lines:
-                raise _contradiction(lines)
+        if approved and self._planned_step and configures_device(self._planned_step):
+            await self._verify_commands(self._planned_step, call.args)
         # An async job reports a contradiction in a later status call.
         self._last_planned_call = approved or self._last_planned_call
         await (self._announce_planned(call, approved) if approved else self._announce_unplanned(call))
@@ -368,6 +368,18 @@ class AppliedItem:
             self._halt = _contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    async def _verify_commands(self, step: Step, args: ModuleOptions) -> None:
+        """Raise HaltError if a network device would get other commands than planned.
+
+        An unsettled step may differ if only the apply's own changes can be the cause: the same call has matched the
+        plan before them.
+        """
+        has_matched = id(step) in self._checks.confirmed and not differences(step.calls[0].args, to_stored(args))
+        if has_matched and not self._settled:
+            return
+        if lines := await changed_commands(step, args, self._item.context, self._recorder.probe_request()):
+            raise _contradiction(lines)
 
     def _may_find_other_lines(self, planned: Call) -> bool:
         """Whether the call only has to leave its lines as they are, in a file that an earlier command may have edited.

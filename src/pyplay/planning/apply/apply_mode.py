@@ -40,6 +40,7 @@ class ApplyMode(RunMode):
         self._plan, self._options, self._tasks, self.ledger_view = plan, options, list(tasks), ledger_view
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
+        self._confirmed: set[int] = set()
 
     @cached_property
     def _approvals(self) -> Approvals:
@@ -61,6 +62,7 @@ class ApplyMode(RunMode):
             planned_at=options.planned_at,
             strict=options.strict,
             no_refresh=options.no_refresh,
+            confirmed=self._confirmed,
         )
 
     @cached_property
@@ -82,7 +84,15 @@ class ApplyMode(RunMode):
         if (work := self._open_ended_rounds.get((run.host, run.task.id))) is not None:
             exemption = PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
         action_run = partial(self._action_run, exemption) if run.task.lifecycle or self._replaces(run.task) else None
-        return AppliedTask(run, ledger_view, self._approvals, self._options, exemption=exemption, action_run=action_run)
+        return AppliedTask(
+            run,
+            ledger_view,
+            self._approvals,
+            self._options,
+            exemption=exemption,
+            confirmed=self._confirmed,
+            action_run=action_run,
+        )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:
         """Return the run of an action that a task triggers. It is checked against the plan only if the task is."""

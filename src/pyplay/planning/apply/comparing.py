@@ -11,6 +11,7 @@ from collections import defaultdict
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, TypeAlias
 
+from pyplay.actions.base import ActionFailed
 from pyplay.contract.comparison import COMPARISON, Comparison, Mismatch
 from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
@@ -48,13 +49,19 @@ _MAX_DIFFS = 3
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ComparisonTerms:
-    """What all comparisons of an apply share. `tasks` holds the tasks that are known before the run, by address."""
+    """What all comparisons of an apply share.
+
+    Attributes:
+        tasks: The tasks that are known before the run, by address.
+        confirmed: Collects the `id` of each step for which a network device still predicts the planned commands.
+    """
 
     plan: Plan
     tasks: Mapping[str, Task]
     planned_at: float
     strict: bool
     no_refresh: bool
+    confirmed: set[int]
 
 
 class ComparisonRun:
@@ -86,11 +93,18 @@ class ComparisonRun:
         """Return the steps whose commands have changed. A network device is still as the plan found it."""
         mismatches: list[Mismatch] = []
         for step in filter(configures_device, self._terms.plan.hosts[self._host].steps):
-            if (step.scope or self._host) in self._work.machines and (step.is_work or not self._terms.no_refresh):
-                with suppress(*_CANNOT_PROBE):
-                    request = self._remote_of(step).request
-                    if lines := await changed_commands(step, step.calls[0].args, self._context, request):
-                        mismatches.append(Mismatch(tuple(lines), step.address if step.once and step.scope else ""))
+            machine = step.scope or self._host
+            if machine not in self._work.machines - self._unprobed or (self._terms.no_refresh and not step.is_work):
+                continue
+            try:
+                lines = await changed_commands(step, step.calls[0].args, self._context, self._remote_of(step).request)
+            except (ActionFailed, *_CANNOT_PROBE):
+                self._unprobed.add(machine)  # further logins could lock the account
+                continue
+            if lines:
+                mismatches.append(Mismatch(tuple(lines), step.address if step.once and step.scope else ""))
+            else:
+                self._terms.confirmed.add(id(step))
         return mismatches
 
     async def _groups(self) -> list[_Group]:

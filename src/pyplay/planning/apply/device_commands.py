@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import TYPE_CHECKING
 
+from pyplay.actions.base import ActionFailed
 from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, commands_in
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.record.examine import Terms, examine
@@ -28,12 +29,12 @@ def configures_device(step: Step) -> bool:
 async def changed_commands(step: Step, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> list[str]:
     """Run the module of `step` in check mode, and return lines that say how it differs from the plan, if it does.
 
-    `args` hold what an action plugin has read by itself, such as the file `src`.
+    `args` hold what an action plugin has read by itself, such as the file `src`. Raises ActionFailed.
     """
     (call,), remote = step.calls, context.remote(replace(request, check_mode=True, diff=True))
     result = (await examine(remote, call.module, args, Terms())).result
-    if result.get("failed"):  # the task itself will say why
-        return []
+    if result.get("failed"):
+        raise ActionFailed(**{"msg": "", **result})
     if result.get("skipped"):
         return [f"'{step.name}' can no longer be compared with the plan; a new plan says why"]
     (*planned_diffs, planned), (*diffs, now) = step.diffs, content_diffs(result.get("diff"))

@@ -110,11 +110,6 @@ class Forecast:
         cause = first_cause(self._written.get(other, "") for other in (bare, bare + "/", *_directories_above(path)))
         return cause or self._written_below.get(path, "")
 
-    def writes_file_named_in(self, text: str) -> str:
-        """Return a task that may alter a path whose last part occurs in `text`, wherever that is searched for."""
-        writers = (task for path, task in self._written.items() if posixpath.basename(path.rstrip("/")) in text)
-        return self.task_with_mark(OPAQUE) or first_cause(writers)
-
     def disturbs(self, resource: Resource) -> str:
         """Return a task that may change `resource`, so that what a probe sees now is out of date."""
         earlier = self._changed.get((resource.endpoint, resource.id))

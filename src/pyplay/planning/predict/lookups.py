@@ -6,15 +6,14 @@ write a file that the lookup reads.
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.planning.model.forecast import OPAQUE, Forecast
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list
 from pyplay.templating.unknowns.value import Unknown, unknown_in
-
-if TYPE_CHECKING:
-    from pyplay.planning.model.forecast import Forecast
 
 _READ_NAMED_FILES = frozenset({"file", "ini", "csvfile", "unvault"})
 _READ_ANY_FILE = frozenset({"fileglob", "pipe", "lines"})
@@ -62,4 +61,8 @@ class _PlannedLookup:
         """Return the name of an earlier task that may write a file that this lookup reads, or ""."""
         if self._name in _READ_ANY_FILE:
             return self._controller().first
-        return self._controller().writes_file_named_in(str(arguments)) if self._name in _READ_NAMED_FILES else ""
+        if self._name not in _READ_NAMED_FILES:
+            return ""
+        forecast, named = self._controller(), str(arguments)
+        writers = (task for path, task in forecast.paths.items() if posixpath.basename(path.rstrip("/")) in named)
+        return forecast.task_with_mark(OPAQUE) or next(writers, "")

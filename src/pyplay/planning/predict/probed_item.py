@@ -195,10 +195,12 @@ class ItemProbe:
 
     async def _run_on_device(self, call: ActionCall) -> Result:
         """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""
-        source, controller = call.args.get("src"), self.journal.forecast(CONTROLLER)
-        if isinstance(source, str) and (cause := controller.writes_file_named_in(source)):
-            Unknown(f"a file on the controller after '{cause}'").refuse()
         answer, _ = await run_with_known_content(call)
+        if isinstance(source := call.args.get("src"), str):
+            controller, name = self.journal.forecast(CONTROLLER), "/" + source.rpartition("/")[2]
+            writers = (task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
+            if cause := first_cause(writers) or (answer.get("failed") and controller.first):
+                Unknown(f"a file on the controller after '{cause}'").refuse()
         if backup := answer.pop(UNWRITTEN_BACKUP, None):
             self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup,)))
         return answer

@@ -267,7 +267,8 @@ class Device:
             return _not_probed(["edit-config of the candidate, without a commit"], args)  # it never reports a change
         add_deprecators(result.get("deprecations", []), file.name)
         commands, diff = commands_in(result), result.get("diff")
-        if args["_ansible_diff"] and commands and not (any(diff.values()) if is_map(diff) else diff):
+        has_own_diff = any(diff.values()) if is_map(diff) else diff
+        if args["_ansible_diff"] and commands and (is_probe or not has_own_diff):  # its own may predict nothing
             diff = result["diff"] = {"prepared": "\n".join(commands)}
         if is_probe and not file.name.endswith(_NOT_CONFIGURING):
             note = {"prepared": _NO_UNDO} if terms and terms.get("measure") and result.get("changed") else {}

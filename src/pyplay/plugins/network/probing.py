@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -81,11 +82,15 @@ def write_no_backup(action: Any, args: ModuleOptions) -> None:
     """Keep the `action` plugin of a task with `args` from writing a backup."""
 
     def predict(result: Result, *_: object, **__: object) -> None:
-        result.pop("__backup__", None)
-        options: ModuleOptions = args.get("backup_options") or {}
+        content = str(result.pop("__backup__", "")).encode("utf-8", "replace")
+        options: ModuleOptions = args.get("backup_options") or args
         directory = options.get("dir_path") or f"{action._get_working_path()}/backup"  # noqa: SLF001
         path = Path(directory, options.get("filename") or "a file named after the time")
         result[UNWRITTEN_BACKUP] = str(path.resolve())
-        result |= {"backup_path": str(path)} if options.get("filename") else {"changed": True}
+        result["backup_path"] = str(path)
+        with suppress(OSError):
+            if path.read_bytes().strip() == content.strip():
+                return
+        result["changed"] = True
 
     action._handle_backup_option = predict  # noqa: SLF001
