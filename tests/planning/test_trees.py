@@ -151,3 +151,16 @@ def test_a_run_records_the_unchanged_files_once(project):
         assert calls_sent(project) == 3
         with closing(ledger_at(project.root / ".pyplay/ledger.db")) as ledger:
             assert [entry.version for entry in ledger.entries("localhost").values()] == [1] * (5 + len(NAMES))
+
+
+@pytest.mark.long
+def test_a_large_tree_is_destroyed_in_batches_between_which_an_interrupt_can_stop_it(project):
+    project.write({f"large/f{number}": "" for number in range(250)})
+    write_site(project, {"copy": {"src": "large/", "dest": "copied"}})
+    assert project("apply", "site.yml", "--auto-approve").code == 0
+    python = f"ansible_python_interpreter={project.root}/python"
+    calls_sent(project)
+    assert project("destroy", "site.yml", "--auto-approve", "-e", python).code == 0
+    calls = (project.root / "sent").read_bytes().split(b"ANSIBLE_MODULE_ARGS")
+    assert [count for call in calls if (count := call.count(b'"former"'))] == [251, 100, 100, 51]  # the probe is first
+    assert not (project.root / "copied").exists()

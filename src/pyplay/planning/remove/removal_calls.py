@@ -46,6 +46,7 @@ if TYPE_CHECKING:
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
+_MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C
 _UNREADABLE = {"written": False, "content": False, "configured": True, "directory": "used"}
 _STOPS = (Status.LEFT, Status.FAILED)
 _OTHER_PLACE = "it was made in another account or region than the one in use; check the environment and the profile"
@@ -157,7 +158,8 @@ class RemovalCall:
                 if direct:
                     items.append(_item(removal, self._undo_data(removal)) | {"diff": self._diff})
                     size += len(json.dumps({**items[-1], "neighbours": None}))
-                if not direct or removal.after or size > _MAX_CALL_BYTES:
+                is_full = len(items) >= _MAX_CALL_PATHS and removal.key.kind == "path" and not self._check
+                if not direct or removal.after or is_full or size > _MAX_CALL_BYTES:
                     yield removals, items
                     removals, items, size = [], [], 0
             if removals:
