@@ -60,18 +60,6 @@ MAX_SILENCE = 24 * 3600
 GROUP_POLL = 0.05
 # A module that exits with this status blocks its pipeline, so that the later items of its loop do not start.
 HALT = 93
-# If one of these files changes, a new login could get other groups, limits or rights. A Runner that was started with
-# `become` therefore asks to be replaced.
-LOGIN_FILES = (
-    "/etc/passwd",
-    "/etc/group",
-    "/etc/security/limits.conf",
-    "/etc/security/limits.d",
-    "/etc/environment",
-    "/etc/nsswitch.conf",
-    "/etc/sudoers",
-    "/etc/sudoers.d",
-)
 
 
 def frame(kind, call, header=None, body=b""):
@@ -79,18 +67,6 @@ def frame(kind, call, header=None, body=b""):
     head = b"" if header is None else json_text.write(header).encode()
     sizes = b"".join([size.to_bytes(4, "big") for size in (call, len(head), len(body))])
     return b"".join((bytes((kind,)), sizes, head, body))
-
-
-def file_stamps(paths):
-    """Return the modification time, inode and size of each file, to detect later whether it has changed."""
-    current = []
-    for path in paths:
-        try:
-            now = os.stat(path)
-            current.append((now.st_mtime_ns, now.st_ino, now.st_size))
-        except OSError:
-            current.append(None)
-    return current
 
 
 class Module:
@@ -257,16 +233,14 @@ class Runner:
         self.imported = {name: entry[0] for name, entry in sources.runner_table.items()}
         self.handlers = {}
         self.poll = select.poll()
-        self.options = {"heartbeat": 30, "grace": 30, "limit": 64, "become": False}
+        self.options = {"heartbeat": 30, "grace": 30, "limit": 64}
         self.last_input = time.monotonic()
         self.ending = False  # no further call starts
         self.connected = True  # frames can be sent
         self.exit_requested = False
         self.watchdog = Watchdog()
         self.wake = os.pipe()
-        # If one of these files changes, for example because Python was upgraded, a new Runner must take over.
-        self.watched = [sys.executable, os.__file__]
-        self.stamps = file_stamps(self.watched)
+        self.login = None
         self.streams = make_streams()
 
     # -- the loop -----------------------------------------------------------------------------------------------
@@ -442,9 +416,6 @@ class Runner:
             self.waiting = [call for call in self.waiting if call.number != number]
         elif kind == SETUP:
             self.options.update(header)
-            if self.options["become"]:
-                self.watched += LOGIN_FILES
-                self.stamps = file_stamps(self.watched)
 
     def send(self, data):
         """Queue a frame and write as much as possible without blocking."""
@@ -538,7 +509,7 @@ class Runner:
 
         - BARRED: an earlier call has blocked the pipeline, or a file that the controller read for the call has changed
           since (`are_unchanged`).
-        - RENEW: a file in `self.watched` has changed, so a new Runner must take over.
+        - RENEW: a new login would differ from this one (see `login`), so a new Runner must take over.
         """
         self.note_silence()
         busy = {call.pipeline for call in self.calls.values()} - {0}
@@ -558,7 +529,7 @@ class Runner:
                 self.blocked.add(call.pipeline)
                 self.send(frame(BARRED, call.number))
                 continue
-            if file_stamps(self.watched) != self.stamps:
+            if self.has_login_changed(call):
                 self.blocked.add(call.pipeline)
                 self.send(frame(RENEW, call.number))
                 continue
@@ -569,6 +540,16 @@ class Runner:
             except OSError as error:
                 self.release(call)
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
+
+    def has_login_changed(self, call):
+        """Whether a new login would give `call` another process than this one."""
+        if not self.options.get("login"):
+            return False
+        if self.login is None:
+            from pyplay.remote.login import Login  # noqa: PLC0415  # it arrives with the first call
+
+            self.login = Login(**self.options["login"])
+        return self.login.has_changed(call.header.get("changes", 0))
 
     def note_silence(self):
         """If the controller has been silent, it may be gone or suspended: doubt the calls that it has sent ahead."""
@@ -762,8 +743,8 @@ def try_reap(pid):
 def are_unchanged(files):
     """Whether the files that the controller read for a call are unchanged, as far as this host can see them.
 
-    The controller may send a call before the earlier tasks have finished. If the host is the controller's own machine,
-    one of those tasks may have changed the files since. `files` holds (path, ctime in ns, size, inode) for each file.
+    The controller may send a call before the earlier items have finished. If the host is the controller's own machine,
+    one of those items may have changed the files since. `files` holds (path, ctime in ns, size, inode) for each file.
     """
     for path, *stamp in files:
         try:

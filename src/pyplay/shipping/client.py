@@ -30,6 +30,7 @@ from pyplay.shipping.interpreter import (
     new_marker,
     parse_hello,
 )
+from pyplay.shipping.login import describe_login
 from pyplay.shipping.payload import runner_payload
 from pyplay.shipping.session import (
     LIMITS,
@@ -95,6 +96,7 @@ class RunnerClient:
         share: Whether small built-in modules may reuse one process on the host, instead of forking for each call.
         limits: The limits on silence and output.
         shell: The command line of the shell that starts Python, such as `/bin/bash -l`.
+        over_ssh: Whether the login user's shell starts each program, as sshd has it do.
     """
 
     def __init__(
@@ -110,7 +112,9 @@ class RunnerClient:
         share: bool = True,
         limits: SessionLimits = LIMITS,
         shell: str = DEFAULT_SHELL,
+        over_ssh: bool = False,
     ) -> None:
+        self._login = describe_login(become, shell, over_ssh=over_ssh)
         self.connection, self._shell = connection, shell
         self._share, self._limits = share, limits
         self._become = become
@@ -186,6 +190,7 @@ class RunnerClient:
         terms: Mapping[str, Any] | None = None,
         quota: Quota | None = None,
         terminal: bool = False,
+        changes: int = 0,
     ) -> ModuleCall:
         """Encode a call of `module`, ready to be sent.
 
@@ -202,6 +207,7 @@ class RunnerClient:
                 need. See `remote.module_utils.examining`.
             quota: Counts the module's output. The call fails if the output does not fit.
             terminal: Whether the programs that the module starts get a terminal. Those of an async job never do.
+            changes: How many changes the host's tasks have reported. After one, the Runner checks its login closely.
         """
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
@@ -226,6 +232,8 @@ class RunnerClient:
             options["terms"] = terms
             if plain:
                 options["plain_check"] = _plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
+        if changes:
+            options["changes"] = changes
         if interpreters:
             options["interpreters"] = dict(interpreters)
         if job is not None:
@@ -324,7 +332,7 @@ class RunnerClient:
             interpreter,
             self._host,
             self._address,
-            become=self._become is not None,
+            login=self._login,
             compiled=compiled,
             rest=started.rest,
             limits=self._limits,

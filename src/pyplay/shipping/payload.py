@@ -30,6 +30,7 @@ PARTS = (
     "shared_child.py",
     "runner.py",
 )
+LOGIN_PARTS = ("login.py",)  # sent with the first call, so that the payload fits one TCP window
 JOB_PARTS = ("module_utils/boot.py", "async_job.py")  # sent with the first async job
 ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
 _INDENT = re.compile(rb"^(?:    )+")
@@ -57,9 +58,9 @@ def runner_payload(*, compiled: bool = False) -> bytes:
 
 
 @cache
-def job_parts() -> tuple[Part, ...]:
-    """Return the parts that a Runner needs only for async jobs."""
-    paths = {f"pyplay/remote/{path}": str(REMOTE_DIRECTORY / path) for path in JOB_PARTS}
+def later_parts(files: tuple[str, ...]) -> tuple[Part, ...]:
+    """Return parts of the Runner that follow its payload."""
+    paths = {f"pyplay/remote/{path}": str(REMOTE_DIRECTORY / path) for path in files}
     return tuple(Part.of_builtin(path[:-3].replace("/", "."), path, file) for path, file in paths.items())
 
 

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
 from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
-from pyplay.shipping.payload import job_parts
+from pyplay.shipping.payload import JOB_PARTS, LOGIN_PARTS, later_parts
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.frames import Frame
     from pyplay.shipping.interpreter import Interpreter
+    from pyplay.shipping.login import LoginDescription
     from pyplay.shipping.quota import Quota
 
 PIECE = 1 << 17
@@ -154,7 +155,7 @@ class RunnerSession:
         host: str,
         address: str,
         *,
-        become: bool,
+        login: LoginDescription | None,
         compiled: bool,
         rest: bytes,
         limits: SessionLimits = LIMITS,
@@ -162,6 +163,7 @@ class RunnerSession:
         self._limits = limits
         self._process = process
         self._compiled = compiled  # our sources are sent as bytecode
+        self._login_parts = LOGIN_PARTS if login else ()  # a Runner for a single call need not watch its login
         self._sent_as_code: set[str] = set()
         self.interpreter = interpreter
         self._host, self._address = host, address
@@ -184,7 +186,7 @@ class RunnerSession:
         self._beat = min(limits.heartbeat, limits.patience) / 3
         self._silent_beats = 0  # counted, not timed, so that a pause of this process is not held against the host
         self._timer = loop.call_later(self._beat, self._heartbeat)
-        setup = {"heartbeat": limits.heartbeat, "grace": limits.grace, "become": become}
+        setup = {"heartbeat": limits.heartbeat, "grace": limits.grace, "login": login}
         process.write(encode_frame(FrameKind.SETUP, 0, setup))
         self._tasks = [asyncio.create_task(self._listen(rest)), asyncio.create_task(self._read_stderr())]
         self._tasks[0].add_done_callback(self._on_listener_done)
@@ -314,13 +316,17 @@ class RunnerSession:
                 (self._sent_as_code.add if as_code else self._sent_as_code.discard)(part.digest)
                 body.append(part.code if as_code else part.packed)
                 new.append([part.digest, len(body[-1]), as_code])
-            header["new"] = new
             self._sent.update(new_parts, (module.digest,))
-        if "job" in options and "job" not in self._sent:
-            self._sent.add("job")
-            header["own"] = {part.name: [part.digest, part.path, False] for part in job_parts()}
-            header["new"] = new + [[part.digest, len(part.packed), False] for part in job_parts()]
-            body += [part.packed for part in job_parts()]
+        for part in later_parts(self._login_parts + (JOB_PARTS if "job" in options else ())):
+            if part.name not in self._sent:
+                self._sent.add(part.name)
+                header.setdefault("own", {})[part.name] = [part.digest, part.path, False]
+                # Modules import some of a job's parts too, and may need their source.
+                as_code = self._compiled and bool(part.code) and "job" not in options
+                body.append(part.code if as_code else part.packed)
+                new.append([part.digest, len(body[-1]), as_code])
+        if new:
+            header["new"] = new
         body.append(args)
         if plain:
             header["plain"] = True

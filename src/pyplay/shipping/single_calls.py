@@ -44,7 +44,7 @@ class SingleCallClient(RunnerClient):
 
     async def session(self) -> RunnerSession:
         """Return a new session, which serves a single call."""
-        return _SingleSession(self._execute, self.interpreter, self._host, self._address, become=bool(self._become))
+        return _SingleSession(self._execute, self.interpreter, self._host, self._address)
 
     async def _start_runner(self) -> RunnerSession:
         self.marker = new_marker()
@@ -56,7 +56,7 @@ class SingleCallClient(RunnerClient):
                 explain_early_exit(self._requested_interpreter, completed.status, _stderr_tail(completed))
             )
         interpreter = parse_hello(rest.partition("\n")[0].strip(), self._requested_interpreter, self._candidates)
-        return _SingleSession(self._execute, interpreter, self._host, self._address, become=bool(self._become))
+        return _SingleSession(self._execute, interpreter, self._host, self._address)
 
     async def _execute(self, frames: bytes) -> bytes:
         """Send protocol messages to a new Runner, and return the messages that it answers with."""
@@ -113,15 +113,9 @@ class _SingleSession(RunnerSession):
     """A session for one call. All file contents are sent with the call, and there is no heartbeat."""
 
     def __init__(
-        self,
-        execute: Callable[[bytes], Awaitable[bytes]],
-        interpreter: Interpreter,
-        host: str,
-        address: str,
-        *,
-        become: bool,
+        self, execute: Callable[[bytes], Awaitable[bytes]], interpreter: Interpreter, host: str, address: str
     ) -> None:
-        super().__init__(_BufferedProcess(execute), interpreter, host, address, become=become, compiled=False, rest=b"")
+        super().__init__(_BufferedProcess(execute), interpreter, host, address, login=None, compiled=False, rest=b"")
         self._timer.cancel()
         self._tasks[0].cancel()  # stop listening: nothing arrives before the call, and `send` listens again
         self._write(encode_frame(FrameKind.SETUP, 0, {"heartbeat": _WEEK}))

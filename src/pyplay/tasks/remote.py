@@ -186,6 +186,7 @@ class TaskRemote:
             terms=terms,
             terminal=destination.start.use_tty and not destination.start.pipelining,
             quota=self.quota,
+            changes=self._context.changes.get(self._request.target, 0),
         )
         await gate.hold()
         self._access.before_call()

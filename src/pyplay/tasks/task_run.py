@@ -407,6 +407,8 @@ class TaskRun:
         merged = self.outcomes[0] if len(self.outcomes) == 1 else merge_outcomes(self.outcomes)
         private = merged.private or self.is_private_without_items()
         changed = [ended for ended in self.outcomes if ended.result.get("changed")]
+        for host in (ended.delegate or self.host for ended in changed):
+            self.context.changes[host] = self.context.changes.get(host, 0) + 1
         finished = TaskResult(
             host=self.host,
             task_id=task.id,

@@ -9,6 +9,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Protocol, cast
 
+from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
@@ -145,5 +146,6 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
         candidates=destination.candidates,
         share=share,
         shell=options.shell_executable,
+        over_ssh=options.kind in LOGIN_KINDS,
         limits=replace(LIMITS, patience=getattr(connection, "patience", LIMITS.patience)),  # only SSH has a setting
     )
