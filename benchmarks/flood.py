@@ -35,8 +35,8 @@ def printing(line: str, megabytes: Any, first: str = "") -> dict[str, Any]:
 CASES = {
     "registered": [{**printing(LONG, 20), "register": f"r{n}"} for n in range(60)],
     "short-lines": [{**printing(SHORT, 2), "register": f"r{n}"} for n in range(60)],
-    "loop": [{**printing(LONG, 20), "loop": list(range(8)), "register": "r"}],
-    "small-items": [{**printing(LONG, 0.2), "loop": list(range(500)), "register": "r"}],
+    "loop": [{**printing(LONG, 20), "loop": list(range(60)), "register": "r"}],
+    "small-items": [{**printing(LONG, 0.2), "loop": list(range(6000)), "register": "r"}],
     "growing": [printing(LONG, size) for size in GROWING],
     "failing": [{**printing(LONG, size), "failed_when": True, "ignore_errors": True} for size in (70, 300)],
     "raw": [{"raw": f"yes {'x' * 999} | head -c {size}000000", "register": "r"} for size in (50, 300)],

@@ -563,11 +563,8 @@ class Settings:
     template_timeout: float = own_setting(
         120.0, "Seconds that one template may compute, 0 for no limit. Waiting for a lookup does not count."
     )
-    max_host_data: int | None = own_setting(
-        None,
-        "MiB that one host's results and loop items may add up to in a run, 0 for no limit. "
-        "Unset, they may take 1 GiB of memory with their copies.",
-        kind=SettingKind.INT,
+    max_host_data: int = own_setting(
+        1024, "MiB that one host's results and loop items may take at a time, 0 for no limit."
     )
     # output
     stdout_callback: str = setting("default", "Reporter on standard output.", ansible="DEFAULT_*")

@@ -21,6 +21,7 @@ from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded,
 from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.shipping.payload import JOB_PARTS, LOGIN_PARTS, later_parts
+from pyplay.shipping.quota import cost_of
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
@@ -542,7 +543,7 @@ class RunnerSession:
     def _admit(self, call: _Call, frame: Frame) -> bool:
         """Count the output in `frame` against the host's quota. If it does not fit, fail the call."""
         if call.quota is not None:
-            cost = call.quota.cost(frame.body)
+            cost = cost_of(frame.body)
             try:
                 call.quota.take(cost)
             except RunnerError as error:

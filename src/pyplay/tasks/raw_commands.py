@@ -158,7 +158,7 @@ class RunningCommand:
             text += data
             if len(text) > MAX_OUTPUT:
                 raise RunnerError(f"the command wrote more than {MAX_OUTPUT} bytes")
-            quota.check(quota.copies * len(text))
+            quota.check(len(text))
             match = report.search(text, searched)
             if match:
                 status, text = int(match[1]), text[: match.start()]

@@ -24,6 +24,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.no_log import logins_in, texts_in
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
+from pyplay.shipping.quota import cost_of
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import add_deprecators, limit_facts
 from pyplay.source.blocking import without_blocking
@@ -285,11 +286,10 @@ class TaskRemote:
 
     async def accept(self, answer: CallResult) -> Result:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
-        self.quota.take(self.quota.cost(answer.stdout) + self.quota.cost(answer.stderr))
+        self.quota.take(cost_of(answer.stdout) + cost_of(answer.stderr))
         return await self._parse(answer)
 
     async def _parse(self, answer: CallResult) -> Result:
-        self.quota.take(self.quota.cost_of_width(answer.stdout))
         if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
             return await self._context.evaluator.in_thread(parse_result, answer)
         return parse_result(answer)
@@ -440,7 +440,7 @@ class TaskRemote:
         return start.remote_tmp, *start.system_tmpdirs
 
     def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> Result:
-        self.quota.take(sum(self.quota.cost(each) + self.quota.cost_of_width(each) for each in (out, errors)))
+        self.quota.take(cost_of(out) + cost_of(errors))
         result: Result = {
             "rc": status,
             "stdout": out.decode("utf-8", "backslashreplace"),

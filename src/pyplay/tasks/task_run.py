@@ -198,8 +198,9 @@ class TaskRun:
         finally:
             del self.context.items_begun[self.host, self.task.id]
         finished = await self.finish(result)
-        if not (self.task.register or finished.store or finished.failed):  # at most a reporter keeps the result
-            quota.drop_copies(used_before)
+        stored = {name for hosts in finished.store.values() for values in hosts.values() for name in values}
+        if stored <= {"discovered_interpreter_python"}:  # other facts go on counting, since they are merged
+            quota.end_task(used_before, self._register or " ".join(self.templates) or None)
         self._hooks = _NO_HOOKS  # they refer to this object, and the cycle would wait for the garbage collector
         return finished
 

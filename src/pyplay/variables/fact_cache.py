@@ -85,9 +85,6 @@ class FactCache:
         self._files.remove(host)
 
 
-_DEFAULT_MAX_SIZE = 64 << 20
-
-
 class BoundedCache:
     """Writes to `cache`, but drops a host whose facts take more than a sixteenth of `max_host_data` MiB.
 
@@ -95,9 +92,9 @@ class BoundedCache:
     take many times their size once they are loaded.
     """
 
-    def __init__(self, cache: Cache, max_host_data: int | None, on_warning: Callable[[Diagnostic], None]) -> None:
+    def __init__(self, cache: Cache, max_host_data: int, on_warning: Callable[[Diagnostic], None]) -> None:
         self._cache, self._on_warning = cache, on_warning
-        self._max_size = _DEFAULT_MAX_SIZE if max_host_data is None else (max_host_data << 20) // 16
+        self._max_size = (max_host_data << 20) // 16
         self._dropped: set[str] = set()
 
     def save(self, host: str, facts: Variables) -> None:

@@ -32,7 +32,9 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
     [
         pytest.param([{"command": LINES, "register": f"r{number}"} for number in range(4)], id="tasks"),
         pytest.param([{"command": LINES, "loop": [1, 2, 3, 4]}], id="items", marks=pytest.mark.slow),
-        pytest.param([{"raw": LINES}] * 4, id="raw", marks=pytest.mark.slow),
+        pytest.param(
+            [{"raw": LINES, "register": f"r{number}"} for number in range(4)], id="raw", marks=pytest.mark.slow
+        ),
         pytest.param(
             [{"command": LINES, "register": "said"}, {"debug": {}, "loop": "{{ said.stdout_lines }}"}],
             id="items without a module",
@@ -41,7 +43,7 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
     ],
 )
 def test_results_may_not_add_up_without_limit(pyplay: CommandLine, tasks: list[dict[str, Any]]) -> None:
-    assert "more than 1 MiB of memory in this run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
+    assert "max_host_data allows 1 MiB at a time" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
 
 
 def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
@@ -50,32 +52,29 @@ def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
     assert done.code == 0, done
 
 
-@pytest.mark.parametrize(
-    ("first", "megabytes", "times", "keywords", "fits"),
-    [
-        pytest.param("", 60, 1, {}, True, id="a fourteenth fits", marks=pytest.mark.slow),
-        pytest.param("", 90, 1, {}, False, id="its copies count"),
-        pytest.param("\U0001f600", 60, 1, {}, False, id="one character makes a text wide", marks=pytest.mark.slow),
-        pytest.param("", 40, 3, {}, True, id="the copies go with the task", marks=pytest.mark.slow),
-        pytest.param("", 40, 3, {"register": "said"}, False, id="unless it keeps them", marks=pytest.mark.slow),
-    ],
-)
 @pytest.mark.long
-def test_by_default_large_output_counts_with_its_copies(
-    pyplay: CommandLine, first: str, megabytes: int, times: int, keywords: dict[str, str], *, fits: bool
-) -> None:
-    pyplay.write({"big": first + "x" * megabytes * 1_000_000})
-    tasks = [{"ping": {}}, *[{"command": "cat big", **keywords}] * times]  # the first task sets the interpreter's fact
-    pyplay.write({"site.json": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}])})
-    done = pyplay("site.json", "-i", "a,", "-c", "local")
-    assert (done.code, "max_host_data" in done.out) == ((0, False) if fits else (2, True)), done
+def test_the_default_takes_a_file_of_100_megabytes(pyplay: CommandLine) -> None:
+    pyplay.write({"big": "x" * 100_000_000})
+    done = pyplay.play("- {slurp: {src: big}, register: r}\n- assert: {that: r.content | length == 133333336}")
+    assert done.code == 0, done
+
+
+@pytest.mark.parametrize("keywords", ["", "register: said", "register: {said: _task.result}"])
+def test_results_that_no_variable_holds_do_not_count(pyplay: CommandLine, keywords: str) -> None:
+    done = pyplay.play(f"- {{command: seq 6000, {keywords}}}\n" * 8, PYPLAY_MAX_HOST_DATA="1")
+    assert done.code == 0, done
+
+
+def test_an_endless_series_of_results_is_stopped(pyplay: CommandLine) -> None:
+    tasks = [{"command": LINES, "register": "said"}] * 30
+    assert "max_host_data allows 8 MiB in a whole run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
 
 
 def test_the_output_of_rsync_counts_too(pyplay: CommandLine) -> None:
     pyplay.write({"bin/rsync": '#!/bin/sh\ncase "$*" in *evil:*) seq 20000;; esac\n'})
     task = {"synchronize": {"src": "/a", "dest": "/b"}, "connection": "ssh"}
     out = run(pyplay, [task], PYPLAY_MAX_HOST_DATA="1", PATH=f"{pyplay.root}/bin:{os.environ['PATH']}")
-    assert "more than 1 MiB of memory in this run" in out
+    assert "max_host_data allows 1 MiB at a time" in out
 
 
 @pytest.mark.long

@@ -199,11 +199,9 @@ class ComparisonRun:
         keys, found = list(wishes), dict["ResourceId", "Resource"]()
         seen: JsonObject = {}
         for start in range(0, len(keys), _MAX_PER_CALL):
-            used_before = remote.quota.used
             finding = await examine(
                 remote, *observing_call(keys[start : start + _MAX_PER_CALL], wishes), Terms(identify=True)
             )
-            remote.quota.drop_copies(used_before)
             found.update((resource.id, resource) for resource in finding.resources)
             seen = finding.machine
         return found, seen

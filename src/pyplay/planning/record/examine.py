@@ -117,9 +117,7 @@ async def find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOp
     """Implement `ItemParts.find_unchanged` with one call. The host gets only the arguments that the calls differ in."""
     common = {key: value for key, value in calls[0].items() if all(args.get(key) is value for args in calls)}
     each = [{key: value for key, value in args.items() if key not in common} for args in calls]
-    used_before = remote.quota.used
     batch = await _examine(remote, name, calls[0], Terms(identify=True, each=each), check_mode=True)
-    remote.quota.drop_copies(used_before)  # a resource counts again once it is recorded
     answers = batch.result.pop(EACH, None)
     pairs = zip(calls, answers, strict=False) if is_list(answers) else ()
     return {id(args): _Unchanged(args, entries, batch) for args, entries in pairs if entries and is_list(entries)}
