@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import functools
 import itertools
 import time
@@ -42,17 +41,8 @@ def spin(_: object) -> None:
         pass
 
 
-def swallow(_: object) -> str:
-    """Stand for a plugin that catches every exception. It is slow only on the event loop."""
-    with contextlib.suppress(BaseException):
-        while must_not_block():
-            pass
-        return "complete"
-    return "interrupted"
-
-
 def render(text: str, **plugins: Callable[..., Any]) -> Any:
-    filters = {"regex_search": regex_search, "spin": spin, "swallow": swallow, **plugins}
+    filters = {"regex_search": regex_search, "spin": spin, **plugins}
     templar = Templar(TemplateEnvironment(Settings(), filters=filters), MapScope(DATA))
     return templar.resolve(Trusted(text, Origin("site.yml", 7, 3)))
 
@@ -137,25 +127,21 @@ def test_waiting_does_not_count_as_computing() -> None:
     assert watched(lambda evaluator: evaluator.in_thread(time.sleep, 0.3), limit=0.1)[0] is None
 
 
-@pytest.mark.long
-def test_the_value_of_a_plugin_that_swallows_the_interruption_is_not_used() -> None:
-    assert watched(lambda evaluator: evaluator.run(render, "{{ 1 | swallow }}"), limit=0.3)[0] == "complete"
-
-
-def test_a_slow_plugin_is_interrupted_only_between_two_calls() -> None:
+def test_plugins_run_off_the_event_loop_and_one_at_a_time() -> None:
     calls: list[str] = []
 
     def plugin(value: int) -> int:
         calls.append("began" if must_not_block() else "began in a thread")
-        deadline = time.thread_time() + 2 * SLOW_SECONDS
-        while must_not_block() and time.thread_time() < deadline:
-            sum(range(10_000))
+        sum(number for number in range(500_000))  # long enough for another thread to get its turn
         calls.append("ended")
         return value + 1
 
-    call = functools.partial(render, "{{ 1 | plugin | plugin }}", plugin=plugin)
-    assert watched(lambda evaluator: evaluator.run(call), limit=120)[0] == 3
-    assert calls == ["began", "ended", *["began in a thread", "ended"] * 2]
+    async def work(evaluator: Evaluator) -> list[int]:
+        call = functools.partial(render, "{{ 1 | plugin | plugin }}", plugin=plugin)
+        return await asyncio.gather(*(evaluator.run(call) for _ in range(3)))
+
+    assert watched(work, limit=120)[0] == [3, 3, 3]
+    assert calls == ["began in a thread", "ended"] * 6
 
 
 @pytest.mark.parametrize(("limit", "seconds"), [(0, 0), (1, 1), (60, 5), (120, 5), (1200, 50)])

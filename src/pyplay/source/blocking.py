@@ -3,6 +3,9 @@
 A worker first tries to evaluate a template directly on its event loop, inside `without_blocking`. Code that is about to
 do something slow calls `require_thread`, which aborts that attempt. So does `templating.watch` if the attempt turns out
 to be slow. The worker then evaluates the template again in a thread; see `tasks.evaluate`.
+
+A third party's filter or test may have side effects, so it must not run in an evaluation that may be thrown away.
+`before_side_effect` aborts such an evaluation before the first call.
 """
 
 from __future__ import annotations
@@ -19,11 +22,19 @@ T = TypeVar("T")
 class _Attempt(list["Callable[[], None]"]):
     """One call of `without_blocking`. Its items are the steps that undo it."""
 
-    is_slow = was_interrupted = False
-    is_repeatable = True
+    is_repeatable = allows_side_effects = True
 
 
 _ATTEMPT: ContextVar[_Attempt | None] = ContextVar("attempt", default=None)
+AHEAD: ContextVar[bool] = ContextVar("ahead", default=False)
+"""Whether a task or loop item is being evaluated before its turn; see `tasks.lookahead`."""
+
+
+class NotAhead(BaseException):
+    """The item cannot be evaluated before its turn.
+
+    This is a BaseException so that error handling in templates and plugins does not swallow it.
+    """
 
 
 class BlockingLookup(BaseException):
@@ -37,26 +48,23 @@ class SlowRendering(BlockingLookup):
     """A template has computed for too long on the event loop."""
 
 
-def without_blocking(function: Callable[..., T], *args: Any, repeatable: bool = True) -> T:
+def without_blocking(function: Callable[..., T], *args: Any, repeatable: bool = True, side_effects: bool = True) -> T:
     """Return `function(*args)`. Raises BlockingLookup if the function is slow, or is about to do something slow.
 
     If the caller cannot repeat the call in a thread, it sets `repeatable` to false. Being slow then does not abort it.
+    If `side_effects` is false, a third party's filter or test aborts it, too.
     """
     attempt = _Attempt()
-    if not repeatable:
-        attempt.is_repeatable = False
+    attempt.is_repeatable, attempt.allows_side_effects = repeatable, side_effects
     token = _ATTEMPT.set(attempt)
     try:
-        value = function(*args)
-        if attempt.was_interrupted:  # a plugin has swallowed the exception, so the value may be wrong
-            raise SlowRendering
+        return function(*args)
     except BlockingLookup:
         for step in attempt:
             step()
         raise
     finally:
         _ATTEMPT.reset(token)
-    return value
 
 
 def require_thread() -> None:
@@ -65,17 +73,19 @@ def require_thread() -> None:
         raise BlockingLookup
 
 
-def mark_slow() -> None:
-    """Within `without_blocking`, make the next call of `interrupt_if_slow` abort the attempt."""
+def refuse_ahead() -> None:
+    """Raise NotAhead if the current item is being evaluated ahead of its turn."""
+    if AHEAD.get():
+        raise NotAhead
+
+
+def before_side_effect() -> None:
+    """Abort an evaluation that may be thrown away, with NotAhead or BlockingLookup. Any other is never repeated."""
+    refuse_ahead()
     if (attempt := _ATTEMPT.get()) is not None:
-        attempt.is_slow = True
-
-
-def interrupt_if_slow() -> None:
-    """Raise SlowRendering if the current attempt of `without_blocking` was marked as slow."""
-    if (attempt := _ATTEMPT.get()) is not None and attempt.is_slow:
-        attempt.was_interrupted = True
-        raise SlowRendering
+        if not attempt.allows_side_effects:
+            raise BlockingLookup
+        attempt.is_repeatable = False
 
 
 def undo_if_aborted(step: Callable[[], None]) -> None:

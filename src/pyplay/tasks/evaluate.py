@@ -3,8 +3,8 @@
 A compiled template renders in about 20 µs, so nearly all rendering happens on the loop. However, a lookup that runs a
 program or uses the network must not stall the connections of other hosts. The worker therefore wraps such lookups, so
 that they raise `BlockingLookup` on the loop's thread. The `Evaluator` then repeats the whole rendering in a thread.
-That is safe, because rendering has no side effects before its first lookup. A rendering that computes for long is
-repeated in a thread, too (`templating.watch`).
+A third party's filter or test has the same effect. That is safe, because nothing with side effects has run by then.
+A rendering that computes for long is repeated in a thread, too (`templating.watch`).
 
 Some values, such as names, are rendered without the `Evaluator`. They cannot be retried, so their lookups run on the
 loop, and they have a lower time limit (`seconds_on_loop`).
@@ -135,7 +135,7 @@ class Evaluator:
         if self.is_overdue:
             await self.give_way()
         try:
-            return without_blocking(function, *args)
+            return without_blocking(function, *args, side_effects=False)
         except BlockingLookup as reason:
             computes = isinstance(reason, SlowRendering)
         return await self.in_thread(function, *args, computes=computes)

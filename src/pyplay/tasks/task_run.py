@@ -153,8 +153,8 @@ class TaskRun:
         try:
             private = self.context.settings.no_log
             if task.no_log is not None:
-                private = without_blocking(flag, self.base, task.no_log, "no_log", private)
-            false_condition = without_blocking(first_false, self.base, task.when, "when")
+                private = without_blocking(flag, self.base, task.no_log, "no_log", private, side_effects=False)
+            false_condition = without_blocking(first_false, self.base, task.when, "when", side_effects=False)
         except (AuthorError, BlockingLookup):
             return None
         if false_condition is None:

@@ -53,7 +53,9 @@ def describe_operands(templar: Templar, condition: str, *, show_values: bool) ->
     lines: list[str] = []
     for operand in list(dict.fromkeys(_operands(tokens)))[:MAX_OPERANDS]:
         try:
-            description = without_blocking(_describe, templar, operand, show_values, repeatable=False)
+            description = without_blocking(
+                _describe, templar, operand, show_values, repeatable=False, side_effects=False
+            )
         except UndefinedError:
             description = "undefined"
         except (AuthorError, BlockingLookup):

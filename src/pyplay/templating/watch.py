@@ -16,9 +16,8 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.diagnostics.errors import TemplateError
-from pyplay.source.blocking import interrupt_if_slow, is_repeatable, mark_slow, without_blocking
+from pyplay.source.blocking import SlowRendering, is_repeatable, without_blocking
 from pyplay.source.text import origin_of
-from pyplay.templating.compiler.calls import call_plugin
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
@@ -66,26 +65,22 @@ class Rendering(NamedTuple):
         root: The frame in which the rendering began. It is the same object for as long as the rendering lasts.
         origin: Where the outermost template was written, if that is known.
         is_computing: Whether the thread is only computing values, so that an exception leaves nothing half done.
-        in_plugin: Whether a third party's filter or test is running. It counts as computing, but may have state.
     """
 
     root: FrameType
     origin: Origin | None
     is_computing: bool
-    in_plugin: bool
 
 
 def rendering_at(frame: FrameType | None) -> Rendering | None:
     """Return the rendering that the innermost `frame` of a thread is part of, or None if there is none."""
     root = origin = is_computing = None
-    in_plugin = False
     while frame is not None:
         module = _TEMPLATE if "debug_info" in frame.f_globals else str(frame.f_globals.get("__name__"))
         if module.startswith(_STATEFUL_MODULES):
             is_computing = False
         elif is_computing is None and module.startswith(("pyplay.", _TEMPLATE)):
             is_computing = module.startswith(_PURE_MODULES)
-        in_plugin = in_plugin or frame.f_code is call_plugin.__code__
         if module == _TEMPLAR or frame.f_code is without_blocking.__code__:
             root = frame
         if module == _TEMPLAR and frame.f_code.co_name == "_run":
@@ -93,7 +88,7 @@ def rendering_at(frame: FrameType | None) -> Rendering | None:
         elif module == "pyplay.templating.text_files":
             origin = frame.f_locals.get("origin") or origin
         frame = frame.f_back
-    return None if root is None else Rendering(root, origin, bool(is_computing), in_plugin)
+    return None if root is None else Rendering(root, origin, bool(is_computing))
 
 
 def too_slow(seconds: float, origin: Origin | None) -> TemplateError:
@@ -111,8 +106,7 @@ class RenderWatch:
     """Watches the renderings of the main thread.
 
     A slow rendering within `without_blocking` is aborted, so that it can be repeated in a thread. Any other rendering
-    fails after `limit` seconds (0: never). Until then, a plugin may finish its call. `on_tick` is called at every
-    signal.
+    fails after `limit` seconds (0: never). `on_tick` is called at every signal.
     """
 
     def __init__(self, limit: float, *, on_tick: Callable[[], None] | None = None) -> None:
@@ -156,16 +150,13 @@ class RenderWatch:
         if not rendering.is_computing:
             return
         seconds = time.thread_time() - self._began
-        is_over_limit = 0 < self._limit <= seconds
         if not is_repeatable():
-            if is_over_limit:
+            if 0 < self._limit <= seconds:
                 raise too_slow(self._limit, rendering.origin)
         elif seconds >= SLOW_SECONDS or rendering.origin in self._slow_origins:
             if rendering.origin is not None:
                 self._slow_origins.add(rendering.origin)
-            mark_slow()
-            if is_over_limit or not rendering.in_plugin:
-                interrupt_if_slow()
+            raise SlowRendering
 
 
 def count_wait(seconds: float) -> None:

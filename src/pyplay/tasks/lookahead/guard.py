@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import os
 from contextlib import contextmanager
-from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
+
+from pyplay.source.blocking import AHEAD, NotAhead, refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Container, Coroutine, Generator, Iterable
@@ -21,21 +22,6 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 TIMESTAMP_LAG_NS = 50_000_000
 """Nanoseconds by which a file's timestamp may lag behind the clock."""
-
-_AHEAD: ContextVar[bool] = ContextVar("ahead", default=False)
-
-
-class NotAhead(BaseException):
-    """The item cannot be evaluated before its turn.
-
-    This is a BaseException so that error handling in templates and plugins does not swallow it.
-    """
-
-
-def refuse_ahead() -> None:
-    """Raise NotAhead if the current item is being evaluated ahead of its turn."""
-    if _AHEAD.get():
-        raise NotAhead
 
 
 def file_stamp(path: str, began: int) -> list[object]:
@@ -55,22 +41,22 @@ def file_stamp(path: str, began: int) -> list[object]:
 
 def is_ahead() -> bool:
     """Whether the current item is being evaluated ahead of its turn."""
-    return _AHEAD.get()
+    return AHEAD.get()
 
 
 def set_ahead(*, ahead: bool) -> None:
     """Set whether the current asyncio task is running `ahead`."""
-    _AHEAD.set(ahead)
+    AHEAD.set(ahead)
 
 
 @contextmanager
 def running_ahead() -> Generator[None]:
     """Mark the enclosed code as running ahead of its turn."""
-    before = _AHEAD.set(True)
+    before = AHEAD.set(True)
     try:
         yield
     finally:
-        _AHEAD.reset(before)
+        AHEAD.reset(before)
 
 
 def run_without_suspending(run: Coroutine[Any, Any, T]) -> T | None:

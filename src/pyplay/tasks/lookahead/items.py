@@ -8,7 +8,7 @@ An item is sent ahead only if it cannot depend on an earlier result. `may_send_i
 In addition, evaluating the item raises `NotAhead` as soon as the item does one of these things:
 
 - It reads the registered variable.
-- It calls a lookup.
+- It calls a lookup, or a third party's filter or test.
 - It needs a different connection, user or interpreter.
 
 That item and all later items then run one by one.

@@ -18,7 +18,6 @@ from jinja2 import filters as jinja_filters
 from jinja2 import tests as jinja_tests
 
 from pyplay.diagnostics.errors import PyplayError
-from pyplay.source.blocking import interrupt_if_slow
 from pyplay.source.inputs import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
@@ -26,6 +25,7 @@ from pyplay.templating.compiler.replayed import make_replayable
 from pyplay.templating.guarded import guard
 from pyplay.templating.identity import identified
 from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
+from pyplay.templating.plugin_calls import call_plugin
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
 from pyplay.templating.vault_values import Undecryptable
@@ -141,7 +141,7 @@ def wrap_function(
         if name in _SHALLOW_FUNCTIONS and function is _JINJA_FUNCTIONS[name]
         else _argument_preparer(name, function)
     )
-    run = function if is_builtin_function(function) else functools.partial(call_plugin, function)
+    run = function if is_builtin_function(function) else functools.partial(call_plugin, _compute, function)
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
@@ -173,12 +173,8 @@ def wrap_function(
     return call
 
 
-def call_plugin(function: Function, /, *args: Any, **kwargs: Any) -> Any:
-    """Call a third party's filter or test. `templating.watch` looks for this function on the stack.
-
-    A plugin that is interrupted may keep a half-filled cache. So a slow rendering is aborted here, between two calls.
-    """
-    interrupt_if_slow()
+def _compute(function: Function, /, *args: Any, **kwargs: Any) -> Any:
+    """Call a plugin from this module, so that `templating.watch` counts its time as computing."""
     return function(*args, **kwargs)
 
 
