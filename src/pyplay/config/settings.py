@@ -139,6 +139,9 @@ class Settings:
         None, "The vault identity whose password encrypts the ledger's secrets; the user's key if not set."
     )
     stack: str | None = own_setting(None, "The stack name in the ledger; the playbook's path if not set.")
+    read_only_tasks: str | None = own_setting(
+        None, "The tasks that only read, so that plans may run them: one `ROLE : TASK NAME` on each line."
+    )
     max_prune: int = own_setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
     workspace: str = own_setting("default", "The workspace of the ledger.")
     # the history of runs

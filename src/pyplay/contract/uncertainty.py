@@ -15,6 +15,8 @@ MAY_NOT_CHANGE = "_ansible_may_not_change"
 
 Its value is false if the task is certain to change something.
 """
+EXPECTS_CHANGE = "_ansible_expects_change"
+"""A key beside MAY_NOT_CHANGE: whether the task reports a change if the host stays as it is now. None if unknown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,12 +28,14 @@ class Uncertainty:
         decided_by: The task whose result would remove the uncertainty, if the plan were allowed to run it.
         contingent: Whether the task runs only if an earlier task fails, as in a `rescue` section.
         condition: The `when` condition that needs the unknown value, as written.
+        expected: Whether the run reaches the task if the host stays as it is now. None if that is unknown, too.
     """
 
     reason: str
     decided_by: str = ""
     contingent: bool = False
     condition: str = ""
+    expected: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)

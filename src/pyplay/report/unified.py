@@ -76,6 +76,14 @@ def unified_diff(
             yield from (f"+{line}" for line in after[new_start:new_end])
 
 
+def line_changes(before: Sequence[str], after: Sequence[str]) -> Sequence[Change]:
+    """Return the equal and the differing stretches of two texts, as `SequenceMatcher.get_opcodes` does."""
+    try:
+        return _Matcher(before, after, MAX_COMPARISONS).get_opcodes()
+    except _LimitExceeded:
+        return _one_change(before, after, len(before))
+
+
 def _range(start: int, end: int) -> str:
     """Format the lines `[start:end]`, counted from 0, as a range for a hunk header."""
     length = end - start

@@ -6,9 +6,12 @@ Code that walks a value tests `type(value) in ATOMS` first, as a fast path.
 from __future__ import annotations
 
 import datetime as dt
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from pyplay.templating.omit import Omit
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
 
 ATOMS: Final = frozenset(
     {str, int, float, bool, type(None), bytes, complex, dt.date, dt.datetime, dt.time, dt.timedelta, Omit}
@@ -29,3 +32,7 @@ class Placeholder:
     """
 
     __slots__ = ()
+
+    def rendered(self, render: Callable[[Any], Any]) -> Any:
+        """Return what a template sees when it reads this value. `render` renders any other value."""
+        raise NotImplementedError

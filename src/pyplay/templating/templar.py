@@ -18,7 +18,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, may_be_evaluated, origin_of
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating import conditional, errors, lookup_call, text_files
-from pyplay.templating.atoms import ATOMS, AtomList
+from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.templating.context import VarsView
 from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import LazyList, LazyMap
@@ -268,7 +268,7 @@ class Templar:
             return LazyList(self.render, cast("list[Any]", value))
         if type(value) is tuple:
             return tuple(self.render(item) for item in cast("tuple[Any, ...]", value))
-        return value
+        return value.rendered(self.render) if isinstance(value, Placeholder) else value
 
     def _render_secret(self, value: Secret) -> Any:
         """Render text from an encrypted file, remembering both it and the result as secrets."""

@@ -16,7 +16,7 @@ from pyplay.ledger.drift import cause_of, is_put_back
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions
+from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -88,7 +88,10 @@ def compare_with_ledger(
                 entry, arguments = recorded[key] = recorded.get(key) or _with_arguments(entries.get(key))
                 same = digests[id(call)] in arguments
                 if entry is None or not is_put_back(entry, resource.before, entries, ledger.arguments):
-                    causes[host, position][id(resource)] = cause_of(entry, resource, same_arguments=same)
+                    cause = cause_of(entry, resource, same_arguments=same)
+                    if may_keep_content(resource):  # its arguments differ by a placeholder, which nobody has wanted
+                        cause = "drift" if cause in ("drift", "both") else ""
+                    causes[host, position][id(resource)] = cause
     return _with_causes(plan, causes), versions
 
 

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.startup.dataclass import dataclass
+from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
@@ -25,12 +26,14 @@ class Effect:
         resources: The changes that are known.
         paths: The paths that may be changed in unknown ways.
         marks: Broader consequences, such as `OPAQUE`. The constants below list them.
+        expected: The changes that happen if the host stays as it is now. `resources` also has those that only may.
     """
 
     task: str
     resources: tuple[Resource, ...] = ()
     paths: tuple[str, ...] = ()
     marks: tuple[str, ...] = ()
+    expected: tuple[Resource, ...] = ()
 
 
 OPAQUE = "opaque"
@@ -69,9 +72,16 @@ class Forecast:
         self._written: dict[str, str] = {}  # trees end with a slash
         self._written_below: dict[str, str] = {}
 
+    @cached_property
+    def expected(self) -> Forecast:
+        """The forecast of the expected changes alone. What they leave alone is assumed to keep its present value."""
+        return Forecast()
+
     def add(self, effect: Effect) -> None:
         """Add an effect."""
         task = effect.task
+        if effect.expected:
+            self.expected.add(Effect(task=task, resources=effect.expected))
         if effect.resources or effect.paths or OPAQUE in effect.marks:
             self.first = self.first or task
         for mark in effect.marks:
@@ -110,10 +120,14 @@ class Forecast:
         cause = first_cause(self._written.get(other, "") for other in (bare, bare + "/", *_directories_above(path)))
         return cause or self._written_below.get(path, "")
 
+    def changes(self, resource: Resource) -> str:
+        """Return a task that changes `resource` itself."""
+        earlier = self._changed.get((resource.endpoint, resource.id))
+        return earlier[0] if earlier else ""
+
     def disturbs(self, resource: Resource) -> str:
         """Return a task that may change `resource`, so that what a probe sees now is out of date."""
-        earlier = self._changed.get((resource.endpoint, resource.id))
-        return earlier[0] if earlier else first_cause(map(self.writes, resource.reads))
+        return self.changes(resource) or first_cause(map(self.writes, resource.reads))
 
     def rewrites(self, path: str) -> str:
         """Return a task that replaces the whole content of the file `path`."""

@@ -16,7 +16,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
-from pyplay.planning.model.steps import Basis, Call, HostPlan, HostStatus, Plan, Step, Verdict, Versions
+from pyplay.planning.model.steps import Basis, Call, Expectation, HostPlan, HostStatus, Plan, Step, Verdict, Versions
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -52,6 +52,7 @@ RECORDS: Mapping[str, type] = {
     "disposition": Disposition,
     "entry": LedgerEntry,
     "entry-key": Key,
+    "expectation": Expectation,
     "file-error": Failure,
     "file-status": Status,
     "host-plan": HostPlan,

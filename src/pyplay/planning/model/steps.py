@@ -34,6 +34,14 @@ class Verdict(StrEnum):
     FAILURE = "failure"
 
 
+class Expectation(StrEnum):
+    """What a step that is not settled does if the host stays as it is now. It decides only how the step is shown."""
+
+    SKIPPED = "skipped"
+    UNCHANGED = "unchanged"  # it changes nothing, whether or not it runs
+    RUNS = "runs"  # it runs, and changes something or may
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Call:
     """One call of a module: the arguments as they were sent, and what the host reported."""
@@ -67,7 +75,13 @@ class Step:
         calls: The module calls that the step makes.
         probes: The check-mode calls that looked at the files of an undecided step. They predict nothing: only the
             state that they found counts.
-        preview: The resources of an undecided step, as they would change if it ran now. They are only displayed.
+        preview: The resources of an undecided step, or of one that writes unknown text, as they would change if it ran
+            now. They are only displayed.
+        expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
+        assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
+        follows: For a step that is expected to do nothing, the earlier task because of which that is not certain.
+        removes: The step is undecided, and may remove something if it runs.
+        declaration: The line of the setting `read_only_tasks` that would let a plan run this step.
         recreated: The resources that exist now, but that an earlier step removes, so that this step creates them.
         verdict: What the step does.
         settled: Whether no earlier step can affect what the probe saw.
@@ -106,6 +120,11 @@ class Step:
     calls: tuple[Call, ...] = ()
     probes: tuple[Call, ...] = ()
     preview: tuple[Resource, ...] = ()
+    expected: Expectation | None = None
+    assumed: bool = False
+    follows: str = ""
+    removes: bool = False
+    declaration: str = ""
     recreated: tuple[ResourceId, ...] = ()
     verdict: Verdict = Verdict.NONE
     settled: bool = True
@@ -158,9 +177,27 @@ class Step:
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
     @property
+    def is_expected_idle(self) -> bool:
+        """Whether the step changes nothing if the host stays as it is now, although that is not certain."""
+        return self.expected in (Expectation.SKIPPED, Expectation.UNCHANGED)
+
+    @property
+    def is_quiet(self) -> bool:
+        """Whether the text of a plan only counts the step. What may remove something or run unchecked is listed."""
+        return self.is_expected_idle and not (self.removes or self.replacement or self.open_ended)
+
+    @property
     def is_uncertain(self) -> bool:
         """Whether the plan cannot tell if or how the step runs: it is undecided or contingent."""
         return self.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)
+
+
+def may_keep_content(resource: Resource) -> bool:
+    """Whether `resource` is a file that counts as updated only because its new content is unknown."""
+    if resource.id.kind != "path" or resource.change is not Change.UPDATE or "content" not in resource.unknown:
+        return False
+    before, after = resource.before or {}, resource.after or {}
+    return all(before.get(name) == value for name, value in after.items())
 
 
 class HostStatus(StrEnum):

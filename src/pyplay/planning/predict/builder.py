@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict, deque
 from typing import TYPE_CHECKING
 
-from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step
+from pyplay.planning.model.steps import Expectation, HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.playbook.addresses import stable_address
 from pyplay.startup.dataclass import replace
 
@@ -117,4 +117,7 @@ class PlanBuilder:
 
 def _mark_unsettled(step: Step) -> Step:
     """Mark `step` as one whose prediction may not hold, because another host may change its resources first."""
-    return replace(step, settled=False, reason="the order in which the hosts reach this task") if step.calls else step
+    if not step.calls:
+        return step
+    expected = Expectation.UNCHANGED if step.settled and step.verdict is Verdict.NONE else step.expected
+    return replace(step, settled=False, reason="the order in which the hosts reach this task", expected=expected)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, Effect
-from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
+from pyplay.planning.model.steps import CONTROLLER, Step, Verdict, may_keep_content
 from pyplay.planning.record import traits
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import dataclass
@@ -45,7 +45,8 @@ class Effects:
             self.journal.add(self.machine, Effect(task=step.name, paths=refreshed))
         if changing:
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
-            self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
+            expected = tuple(each for each in changing if each.changes and not may_keep_content(each))
+            self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks, expected=expected))
             if any(resource.endpoint for resource in changing):
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:

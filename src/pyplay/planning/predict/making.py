@@ -20,6 +20,7 @@ from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
+from pyplay.planning.predict.read_only_tasks import declaration_warnings
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
@@ -46,12 +47,6 @@ if TYPE_CHECKING:
 
 with late_modules("pyplay.planning.remove.replacements.requests"):  # only for --replace
     from pyplay.planning.remove.replacements import requests
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
 
 
 def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
@@ -93,6 +88,8 @@ def _run_planning(
         )
         if code == INTERRUPTED:
             raise KeyboardInterrupt
+        for warning in declaration_warnings(project.loader.tasks.values(), project.settings):
+            project.warn(warning)
         if code:
             builder.set_unreached(planner.unreached_hosts([play for _, plays in playbooks for play in plays]))
         return builder.build(journal.locations())

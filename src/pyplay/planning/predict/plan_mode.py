@@ -9,21 +9,21 @@ This module handles whole tasks and loops. The module `planned_item` handles eac
 from __future__ import annotations
 
 import asyncio
-from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.contract import outcome
-from pyplay.contract.uncertainty import MAY_NOT_CHANGE, PlanRound, Uncertainty
+from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
-from pyplay.planning.predict.current_values import CurrentValues
+from pyplay.planning.predict.expectation import Reach
 from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
 from pyplay.planning.predict.lookups import PlannedLookups
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
+from pyplay.planning.predict.present_values import with_loop_variables
 from pyplay.planning.predict.probed_item import ItemProbe
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.conditions import any_of
@@ -34,16 +34,17 @@ from pyplay.playbook.model import LoopControl
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
-from pyplay.templating.unknowns.value import Unknown
+from pyplay.templating.unknowns.present import Present
+from pyplay.templating.unknowns.value import Unknown, expected_value
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Awaitable, Callable, Mapping, Sequence
 
     from pyplay.contract.messages import Round, TaskResult
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ResultView, Variables
+    from pyplay.source.shapes import ResultView
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_run import ItemOutcome, ItemRun
     from pyplay.tasks.loops import Loop
@@ -61,7 +62,6 @@ class PlanMode(RunMode):
     def __init__(self, journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool = False) -> None:
         self._path, self.ledger_view, self._only_shown = journal, ledger_view, only_shown
         self._routes: dict[str, object] = {}
-        self._current: defaultdict[str, CurrentValues] = defaultdict(CurrentValues)
         self._rounds: dict[str, PlanRound] = {}
 
     @cached_property
@@ -89,9 +89,7 @@ class PlanMode(RunMode):
             gate, terms = NO_GATE, _Terms(self._journal, {}, only_shown=False, action_run=partial(self._planned, None))
         else:
             terms = _Terms(self._journal, self._routes, self._only_shown, action_run=None)
-        return _PlannedTask(
-            TaskRun(context, task, host, gate), ledger_view, self._rounds[host], terms, self._current[host]
-        )
+        return _PlannedTask(TaskRun(context, task, host, gate), ledger_view, self._rounds[host], terms)
 
 
 class _Terms(NamedTuple):
@@ -123,10 +121,8 @@ def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> b
 class _PlannedTask(TaskHooks):
     is_live = False  # the items' steps are part of the task's result
 
-    def __init__(
-        self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, terms: _Terms, current: CurrentValues
-    ) -> None:
-        self._current = current
+    def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, terms: _Terms) -> None:
+        self._is_expected = work.uncertainty is None or work.uncertainty.expected
         self._run, self._recorder, self._terms, self._guarded = run, TaskRecorder(run, ledger_view), terms, work.guarded
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items_known = True
@@ -153,9 +149,9 @@ class _PlannedTask(TaskHooks):
         if not self._items_known:
             recorder.position = WHOLE_TASK
         probe = ItemProbe(recorder, terms.journal, self._wait_for_earlier_items, terms.routes)
-        return PlannedItem(
-            probe, self._conditions.uncertainty, self._current, guarded=self._guarded, action_run=terms.action_run
-        ).run()
+        uncertainty = self._conditions.uncertainty
+        reach = Reach(uncertainty is None, None if self._conditions.may_break else self._is_expected)
+        return PlannedItem(probe, uncertainty, reach, guarded=self._guarded, action_run=terms.action_run).run()
 
     def item_ended(self) -> None:
         if turn := self._positions.pop(len(self._run.outcomes), None):
@@ -196,10 +192,6 @@ class _PlannedTask(TaskHooks):
     def _for_controller(self, finished: TaskResult) -> TaskResult:
         """Return the task's result. If it is partly unknown, later tasks get the prediction through `register`."""
         result = finished.result
-        if finished.register:
-            own = (variables for _, variables in self._recorder.positions.values())
-            items = [(ended.result, variables) for ended, variables in zip(self._run.outcomes, own, strict=False)]
-            self._current.register(finished.register, items, looped=finished.looped)
         if not any(PREDICTED_RESULT_KEY in ended.result for ended in self._run.outcomes):
             if self._run.task.register or finished.failed or finished.unreachable or not contacts_host(self._run.task):
                 return finished
@@ -212,17 +204,19 @@ class _PlannedTask(TaskHooks):
         if self._failure_vars:  # ansible_failed_task and ansible_failed_result stay set after the rescue
             register_vars = self._failure_vars | (register_vars or {})
         plain = {**outcome.without_internal_keys(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
+        changed = expected_value(expected_value(predicted)["changed"])
+        plain[EXPECTS_CHANGE] = None if isinstance(changed, Unknown) else bool(changed)
         return replace(finished, register=None, register_vars=register_vars, result=plain)
 
     def _predicted_loop_result(self, result: ResultView) -> Any:
         """Return the loop result that later tasks see if the result of an item is unknown."""
         items = [
-            _with_item(ended.result[PREDICTED_RESULT_KEY], item_vars)
+            with_loop_variables(ended.result[PREDICTED_RESULT_KEY], item_vars)
             if PREDICTED_RESULT_KEY in ended.result
             else outcome.without_internal_keys(ended.result)
             for ended, (_, item_vars) in zip(self._run.outcomes, self._recorder.positions.values(), strict=True)
         ]
-        states = {key: any_of([item[key] for item in items]) for key in ("changed", "failed")}
+        states = {key: _state_of_loop(items, key) for key in ("changed", "failed")}
         unknown = next(item for item in items if isinstance(item, Unknown))
         if self._conditions.may_break:
             return unknown.derived(defined=True)
@@ -231,6 +225,10 @@ class _PlannedTask(TaskHooks):
         return {**outcome.without_internal_keys(result), **states, "results": items}
 
 
-def _with_item(predicted: Unknown, item_vars: Variables) -> Unknown:
-    members = predicted.members or dict.fromkeys(("changed", "failed", "skipped", "skip_reason"), predicted.derived())
-    return predicted.derived(members={**members, **item_vars})
+def _state_of_loop(items: Sequence[Any], key: str) -> bool | Unknown:
+    """Return whether any of the results `items` has `key` set, such as `changed`."""
+    state = any_of([item[key] for item in items])
+    if not isinstance(state, Unknown):
+        return state
+    expected = any_of([expected_value(item)[key] for item in items])
+    return state.derived(defined=state.defined, present=Present(expected))

@@ -8,6 +8,8 @@ An item has two results:
 
 - The engine gets a plain result. In it, "may change" counts as changed, so that handlers are planned.
 - Later tasks see the *predicted* result, which may be unknown in whole or in part.
+
+Once the step is made, `expectation` adds what the item does if the host stays as it is now.
 """
 
 from __future__ import annotations
@@ -32,8 +34,8 @@ from pyplay.planning.model.forecast import (
 )
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.predict.current_values import CURRENT_RESULT_KEY, SKIPPED_COMMAND, CurrentValues
 from pyplay.planning.predict.effects import Effects
+from pyplay.planning.predict.expectation import ExpectedItem, Reach
 from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.predicted_results import (
@@ -43,7 +45,7 @@ from pyplay.planning.predict.predicted_results import (
     fact_names_in,
     predicted_facts,
 )
-from pyplay.planning.predict.probed_item import is_reading_command
+from pyplay.planning.predict.present_values import value_before, with_present_values
 from pyplay.planning.predict.probes import (
     Judgement,
     content_diffs,
@@ -53,11 +55,13 @@ from pyplay.planning.predict.probes import (
     without_known_content,
     without_stale_values,
 )
-from pyplay.planning.predict.undecided import examined, may_have_preview
+from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
+from pyplay.planning.predict.undecided import with_probes
 from pyplay.planning.record import traits
 from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.examine import find_unchanged
-from pyplay.planning.record.recording import contacts_host, uses_result
+from pyplay.planning.record.recording import contacts_host, replay_key_name, uses_result
+from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.shapes import Result, is_map
@@ -88,25 +92,26 @@ if TYPE_CHECKING:
 class PlannedItem:
     """One item during planning.
 
-    `uncertainty` is the reason why the real run may not reach the item, if there is one. `guarded` means that a
-    `rescue` section would handle its failure. `action_run` runs the actions of lifecycle rules; it is None if the item
-    needs no lifecycle handling.
+    `uncertainty` is the reason why the real run may not reach the item, if there is one, and `reach` says whether it
+    is expected to. `guarded` means that a `rescue` section would handle its failure. `action_run` runs the actions of
+    lifecycle rules; it is None if the item needs no lifecycle handling.
     """
 
     def __init__(
         self,
         probe: ItemProbe,
         uncertainty: Uncertainty | None,
-        current: CurrentValues,
+        reach: Reach,
         *,
         guarded: bool,
         action_run: TaskRunFactory | None,
     ) -> None:
         self._probe, self._recorder, self._item = probe, probe.recorder, probe.recorder.item
         self._conditions, self._guarded = PlannedConditions(uncertainty), guarded
-        # If the item is certain to be reached, its `register` variable is defined even if the item is skipped.
-        self._reached = uncertainty is None
-        self._current = current
+        self._reach = reach
+        self._answer: Result | None = None  # what the action has returned
+        self._cause = ""  # the earlier task that may make that answer wrong
+        self._unknown_variables: dict[str, Unknown] = {}  # those that the item sets
         self._planned: Step | None = None
         self._lifecycle = action_run and planned_lifecycle.PlannedLifecycle(
             probe, self._conditions, action_run, lambda: self._planned
@@ -170,12 +175,32 @@ class PlannedItem:
                 return author_failure(error)
             result = self._leave_undecided(uncertainty)
         step = self._planned
-        if step and step.verdict is Verdict.UNDECIDED and not step.harmless and may_have_preview(self._item.task):
-            is_conditional = self._conditions.uncertainty is not None
-            self._planned = await examined(
-                step, self._probe, self._current, is_conditional=is_conditional, is_reached=self._reached
-            )
+        if step and step.verdict is Verdict.UNDECIDED and not step.harmless and self._conditions.uncertainty:
+            self._planned = await with_probes(step, self._probe)
+        await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
         return result
+
+    async def _add_expectation(self, predicted: Unknown | None) -> None:
+        """Complete the step, the `predicted` result and the unknown variables with what holds as the host is now."""
+        step = self._planned
+        if step is None or (step.settled and predicted is None):
+            return
+        expected = ExpectedItem(step, self._probe, self._answer, self._reach)
+        if step.verdict not in (Verdict.CONTINGENT, Verdict.FAILURE):
+            with self._second_evaluation():
+                self._planned = await expected.completed_step(self._cause)
+                if predicted is not None and (self._item.task.register or self._item.task.notify):
+                    predicted.present = expected.result(predicted, self._shape)
+        for name, unknown in self._unknown_variables.items():
+            unknown.present = expected.variable(name, unknown.present)
+
+    def _second_evaluation(self) -> ReplayKey:
+        """Return a replay key under which templates get the same random values and times as in their first run."""
+        item = self._item
+        return ReplayKey(replay_key_name(item.task, item.host, self._recorder.position), item.base.environment.state)
+
+    def _is_harmless(self, args: ModuleOptions) -> bool:
+        return traits.is_harmless(self._item.task, args) or is_declared(self._item.task, self._item.context.settings)
 
     def _check_include(self) -> None:
         call = self._item.outcome.include
@@ -193,7 +218,7 @@ class PlannedItem:
         if self._conditions.uncertainty is not None:
             if traits_of(self._item.task.resolved_action).layer != "include_vars":
                 return self._leave_undecided(self._conditions.uncertainty)
-            result, _ = await self._item.call_catching_errors()  # read the file only to learn the variable names
+            self._answer = result = await self._read_variables_file()
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or {})
         if traits_of(self._item.task.resolved_action).ahead == "command" and traits.never_changed(self._item.task):
             self._safe_arguments()  # the command line decides whether the plan runs it
@@ -208,6 +233,14 @@ class PlannedItem:
             result = self._still_waiting()
         return await self._item.context.evaluator.run(self._evaluate_predicted, result)
 
+    async def _read_variables_file(self) -> Result:
+        """Return the result of an `include_vars` that may not run, without letting the item see its variables."""
+        overlay = dict(self._item.loop_state.overlay)
+        result, _ = await self._item.call_catching_errors()
+        self._item.loop_state.overlay.clear()
+        self._item.loop_state.overlay.update(overlay)
+        return result
+
     def _leave_undecided(self, uncertainty: Uncertainty, names: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Plan the item as undecided, and return its result. `names` are the variables that it would set."""
         refuse_ahead()  # effects must be recorded in item order
@@ -217,7 +250,7 @@ class PlannedItem:
         if row.layer == "set_facts" and not any(is_template(name) or name.startswith("_") for name in task.args):
             names = {name: None for name in task.args if name != "cacheable"}
         open_ended = names is None and (row.statement or row.layer in ("set_facts", "include_vars"))
-        harmless = not (open_ended or row.regroups) and (not contacts_host(task) or traits.is_harmless(task, args))
+        harmless = not (open_ended or row.regroups) and (not contacts_host(task) or self._is_harmless(args))
         if row.shown == "facts":
             self._set_unknown(altered_facts(self._item.base.scope.get("ansible_facts"), self._probe.forecast), unknown)
         self._set_unknown([*(names or ()), *traits.fact_names(task, args)], unknown)
@@ -234,19 +267,25 @@ class PlannedItem:
             self._effects.add_possible(args)
         if harmless and not uncertainty.contingent:
             self._mark_unseen(args)
-        reports_change = not harmless or task.changed_when or traits.is_temporary(task, args)
+        # A declaration says that a task changes nothing, but not that it reports so.
+        declared = is_declared(task, self._item.context.settings)
+        reports_change = not harmless or declared or task.changed_when or traits.is_temporary(task, args)
         may_change = not traits.never_changed(task) and bool(reports_change)
         try:
             self._item.outcome.notify = notifications_of(self._item.templar(), task) if may_change else ()
         except AuthorError:  # the handler names are unknown, so any handler may run
             self._planned = replace(self._planned, open_ended=True)
-        return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: unknown.derived(defined=self._reached)}
+        predicted = unknown.derived(defined=self._reach.is_certain)  # even a skipped task registers a result
+        return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: predicted}
 
     def _mark_unseen(self, args: ModuleOptions) -> None:
         """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read."""
         task = self._item.task
         if contacts_host(task) and not (
-            traits.is_read(task) or traits.is_temporary(task, args) or is_reading_command(task, args)
+            traits.is_read(task)
+            or traits.is_temporary(task, args)
+            or is_reading_command(task, args)
+            or is_declared(task, self._item.context.settings)
         ):
             self._effects.mark(self._probe.machine(), UNSEEN)
 
@@ -274,7 +313,10 @@ class PlannedItem:
     def _set_unknown(self, names: list[str], unknown: Unknown) -> None:
         """Set each of the variables `names` to `unknown`, as if the task had returned them as facts."""
         if names:
-            item, facts = self._item, dict.fromkeys(names, unknown)
+            item = self._item
+            # They keep their present values until `_add_expectation` knows better. The item's `when` may read them.
+            facts = {name: unknown.derived(defined=unknown.defined, present=value_before(item, name)) for name in names}
+            self._unknown_variables.update(facts)
             item.loop_state.store.take({"ansible_facts": facts}, item.task, item.host)
             variables = facts_as_variables(facts, item.task, item.templar(), lambda: item.base.scope, injects=True)
             item.loop_state.overlay.update(variables)
@@ -320,8 +362,9 @@ class PlannedItem:
             if cause := self._probe.journal.forecast(variables_of(self._item.host)).task_with_mark(OPEN_ENDED):
                 Unknown(f"what '{cause}' installs or creates").refuse()
             raise
-        if name == "set_fact":
-            self._current.set_facts(self._item, answer.get("ansible_facts") or {})
+        if name == "set_fact" and unknown is not None:
+            with self._second_evaluation():
+                answer["ansible_facts"] = with_present_values(self._item, answer["ansible_facts"])
         return answer
 
     # -- the step and its effects --------------------------------------------------------------------------------
@@ -334,6 +377,7 @@ class PlannedItem:
         """Create the item's step from the probe's `answer`, record its effects, and return the item's result."""
         refuse_ahead()  # effects must be recorded in item order
         verdict, cause = judgement.verdict, judgement.cause
+        self._answer, self._cause = answer, cause
         if verdict is Verdict.UNDECIDED:
             Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
         if verdict is Verdict.FAILURE:
@@ -346,7 +390,7 @@ class PlannedItem:
         reason = self._drop_unknown_values(cause)
         if answer.get("skipped") and verdict is Verdict.ACTION:  # the apply has nothing to compare
             self._recorder.calls.clear()
-        harmless = verdict is Verdict.ACTION and traits.is_harmless(self._item.task, args)
+        harmless = verdict is Verdict.ACTION and self._is_harmless(args)
         self._planned = step = self._step(
             verdict, settled=not reason, reason=reason, harmless=harmless, diffs=content_diffs(answer.get("diff"))
         )
@@ -364,7 +408,7 @@ class PlannedItem:
         if not traits_of(self._item.task.resolved_action).name:
             self._effects.mark(variables_of(self._item.host), NEW_FACTS)
         self._set_unknown(fact_names_in(answer), unknown.derived())
-        return {PREDICTED_RESULT_KEY: unknown, **self._as_current(answer)}
+        return {PREDICTED_RESULT_KEY: unknown}
 
     def _drop_unknown_values(self, cause: str) -> str:
         """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
@@ -384,11 +428,6 @@ class PlannedItem:
             return "what the task itself does first, such as refreshing package lists"
         return f"what '{cause}' does" if cause else ""
 
-    def _as_current(self, answer: Result) -> Result:
-        if answer.get("skipped") and traits_of(self._item.task.resolved_action).ahead == "command":
-            answer = SKIPPED_COMMAND
-        return {CURRENT_RESULT_KEY: answer} if self._item.task.register else {}
-
     def _conclude_read(self, args: ModuleOptions, answer: dict[str, Any], cause: str) -> dict[str, Any]:
         """Create the step of an item that only reads. `cause` names an earlier task that may change what it reads."""
         facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
@@ -402,7 +441,7 @@ class PlannedItem:
             unknown = self._shape.unknown(f"what '{self._item.task.label}' reads after '{cause}'", changed=changed)
             names = fact_names_in(answer)
             self._set_unknown([*names, *traits.fact_names(self._item.task, args)], unknown.derived(defined=True))
-            return {PREDICTED_RESULT_KEY: unknown, **self._as_current(answer)}
+            return {PREDICTED_RESULT_KEY: unknown}
         self._planned = self._step(Verdict.READ, answer=to_stored(answer), calls=())
         return answer
 

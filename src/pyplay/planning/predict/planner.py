@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, cast
 
-from pyplay.contract.uncertainty import MAY_NOT_CHANGE, PlanRound, Uncertainty
+from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.context import Observer
 from pyplay.engine.play_run import PlayRun
 from pyplay.engine.render import Renderer
 from pyplay.inventory.patterns import select_names
-from pyplay.planning.model.steps import WHOLE_TASK, HostStatus, Step, Verdict
+from pyplay.planning.model.steps import WHOLE_TASK, Expectation, HostStatus, Step, Verdict
 from pyplay.planning.predict.uncertainty import Uncertainties
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.remove.trace import Evaluation, Trace
@@ -110,7 +110,8 @@ class Planner(Observer):
         elif not uncertainty.contingent and (not meta or meta.startswith("end_")):
             self._uncertainties.add_rest(None if meta in ("end_play", "end_batch") else host, uncertainty)
         verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
-        self._builder.add(host, _step(task, verdict, uncertainty.reason, harmless=bool(meta)))
+        step = _step(task, verdict, uncertainty.reason, harmless=bool(meta))
+        self._builder.add(host, replace(step, expected=Expectation.SKIPPED) if uncertainty.expected is False else step)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Regroup the hosts into `PlanRound`s.
@@ -145,7 +146,7 @@ class Planner(Observer):
             iterator.commit(host, self._uncertainties.with_rescues(state))
         uncertainty = _uncertainty_of(result)
         if uncertainty is not None and result.includes:
-            self._uncertainties.add_include(host, state, uncertainty)
+            self._uncertainties.add_include(host, state, replace(uncertainty, expected=_expects_include(result)))
         if uncertainty is not None and traits_of(task.resolved_action).regroups:
             self._unknown_inventory = f"the hosts and groups that '{task.label}' adds"
 
@@ -155,6 +156,7 @@ class Planner(Observer):
         if result.result.get(MAY_NOT_CHANGE):
             reason = f"whether '{result.name or result.action}' changes something"
             uncertainty = _uncertainty_of(result) or Uncertainty(reason)
+            uncertainty = replace(uncertainty, expected=result.result.get(EXPECTS_CHANGE))
         self._uncertainties.notify(result.host, handlers, uncertainty)
 
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
@@ -170,7 +172,16 @@ def _with_titles(step: Step, titles: Mapping[str, str]) -> Step:
     reason = step.reason
     for name, title in titles.items() if "{" in reason else ():
         reason = reason.replace(f"'{name}'", f"'{title}'")
-    return replace(step, title=titles.get(step.name, ""), reason=reason)
+    return replace(step, title=titles.get(step.name, ""), reason=reason, follows=titles.get(step.follows, step.follows))
+
+
+def _expects_include(result: TaskResult) -> bool | None:
+    """Whether an undecided include is expected to run. Its loop items share one answer, so None if they differ."""
+    expectations = [step.expected for step in steps_of(result)]
+    if all(each is Expectation.RUNS for each in expectations):
+        return True
+    # An item that is certain to run has no step.
+    return False if expectations == [Expectation.SKIPPED] * len(result.includes) else None
 
 
 def _may_fail(step: Step) -> bool:

@@ -16,6 +16,7 @@ from pyplay.planning.record.protocol import CERTAIN
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import ResultView, is_map
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.unknowns.present import Doubt, Present
 from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
@@ -77,6 +78,8 @@ class ResultShape:
         changed = (self._is_command or is_tempfile or not step.harmless) if sure else None
         names = [key for key in ("dest", "path", "name") if step.settled and isinstance(args.get(key), str)]
         known = {key: answer[key] for key in names if answer.get(key) == args[key]}
+        if step.harmless and not row.name and not traits.is_harmless(task, args):
+            changed = None  # it is declared as read-only, which does not say what it reports
         reason = f"the result of '{task.label}'"
         if step.settled and any(each.endpoint for each in step.resources) and isinstance(answer.get(CERTAIN), str):
             known |= _only(answer, answer[CERTAIN], Unknown(reason))
@@ -100,18 +103,24 @@ def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
 
 def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
     """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
-    by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
-    causes = [(forecast.changes_kind(name), kind.facts) for name, kind in KINDS.items() if kind.facts]
-    causes += [(forecast.writes(path), names) for path, names in by_path.items()]
-    altered = {name: cause for cause, names in causes if cause for name in names}
+    altered, outdated = facts_changed_by(forecast, fact_path), facts_changed_by(forecast.expected, fact_path)
     opaque = forecast.task_with_mark(OPAQUE)
     predicted = dict(facts)
     for name in facts:
         short = name.removeprefix("ansible_")
         cause = altered.get(short) or ("" if short.startswith(_STABLE) else opaque)
         if cause:
-            predicted[name] = Unknown(f"the fact {short} after '{cause}'", defined=True)
+            present = Present(facts[name], Doubt.OUTDATED if short in outdated else Doubt.NONE)
+            predicted[name] = Unknown(f"the fact {short} after '{cause}'", defined=True, present=present)
     return predicted
+
+
+def facts_changed_by(forecast: Forecast, fact_path: str = "") -> dict[str, str]:
+    """Return the short names of the facts that describe what a task in `forecast` changes, each with that task."""
+    by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
+    causes = [(forecast.changes_kind(name), kind.facts) for name, kind in KINDS.items() if kind.facts]
+    causes += [(forecast.writes(path), names) for path, names in by_path.items()]
+    return {name: cause for cause, names in causes if cause for name in names}
 
 
 def altered_facts(current: object, forecast: Forecast) -> list[str]:

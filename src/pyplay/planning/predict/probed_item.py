@@ -27,7 +27,7 @@ from pyplay.planning.model.forecast import (
 )
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.predict.read_only_commands import only_reads
+from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.record import traits
 from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.recording import ItemRecorder, uses_result
@@ -44,7 +44,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.predict.forecast_log import ForecastLog
-    from pyplay.playbook.model import Task
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.remote import TaskRemote
     from pyplay.templating.templar import Templar
@@ -99,9 +98,8 @@ class ItemProbe:
         """Force check mode, except for a read-only task that no change precedes."""
         task = self._item.task
         always_checks, _, background = self.recorder.note_options(templar, asked)
-        disables_check_mode = not flag(templar, task.check_mode, "check_mode", default=True) and background is None
-        may_run = (disables_check_mode and _is_read_only(task)) or (background is None and self._is_needed_read())
-        really_runs = may_run and not self.forecast.first
+        may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
+        really_runs = may_run and background is None and not self.forecast.first
         self.is_read_only_run = always_checks or really_runs
         diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
         return ActionOptions(not really_runs, diff, None)  # a job is probed in the foreground
@@ -252,19 +250,6 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
     text = Content.of((content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
     name = str(call.args.get("src", "")).rpartition("/")[2]
     return await put_content(call, args, text, name=name, source=""), content
-
-
-def is_reading_command(task: Task, args: ModuleOptions) -> bool:
-    """Whether `task` is a command that says that it changes nothing, and whose command line confirms that."""
-    return (
-        traits.never_changed(task)
-        and unknown_in(args) is None
-        and only_reads(traits_of(task.resolved_action).name, args)
-    )
-
-
-def _is_read_only(task: Task) -> bool:
-    return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
 
 
 def _location(templar: Templar) -> str:

@@ -174,3 +174,18 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
         return ""
     files = (each.writes[0] for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
     return first_cause(map(forecast.rewrites, files))
+
+
+def will_be_disturbed(resources: Sequence[Resource], expected: Forecast) -> bool:
+    """Whether the `expected` changes probably give work to a task whose `resources` need none now.
+
+    Examples are a service that an earlier task stops, a line in a file that it overwrites, and the copy of a file that
+    it edits. A change to the managed path itself does not count, because the probe was told of it.
+    """
+
+    def is_disturbed(resource: Resource) -> bool:
+        if resource.id.kind != "path":
+            return bool(expected.changes(resource))
+        return any(map(expected.writes, set(resource.reads).difference(resource.writes)))
+
+    return bool(expected.first) and (any(map(is_disturbed, resources)) or bool(overwriting_task(resources, expected)))

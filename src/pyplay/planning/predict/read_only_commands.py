@@ -19,12 +19,25 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import ModuleOptions
 
 _READERS = frozenset({
-    "[", "basename", "cat", "cut", "dirname", "dpkg-query", "egrep", "getent", "grep", "head", "id", "md5sum",
-    "readlink", "realpath", "sha1sum", "sha256sum", "sha512sum", "test", "tr", "uname", "wc", "which",
+    "[", "arch", "basename", "cat", "cmp", "cut", "dirname", "dpkg-query", "egrep", "fgrep", "getconf", "getenforce",
+    "getent", "grep", "groups", "head", "id", "locale", "ls", "lsb_release", "md5sum", "nproc", "pwd", "readlink",
+    "realpath", "sha1sum", "sha256sum", "sha512sum", "stat", "test", "tr", "uname", "wc", "which", "whoami",
 })  # fmt: skip
 """The programs that have no option with which they write or start another program."""
 _FIND_ACTIONS = ("-delete", "-exec", "-ok", "-fls", "-fprint")
-_SYSTEMCTL_QUERIES = ("get-default", "is-active", "is-enabled", "is-failed")
+_NAMES = r"( [^-\s]\S*)*"
+_READING_ARGUMENTS = {
+    "command": rf" -v{_NAMES}",
+    "dpkg": rf" (-[lLsS]|--(list|status|get-selections|print-architecture|print-foreign-architectures)){_NAMES}",
+    "hostname": r"( -[dfs]| --fqdn)?",
+    "rpm": r" -qa?( \w[\w.+-]*)*",
+    "set": r"( -[eu]+| -[eu]*o (errexit|nounset|pipefail))+",
+    "sort": rf"( -[fhnruV]+)*{_NAMES}",
+    "systemctl": rf" (get-default|is-active|is-enabled|is-failed)( --quiet)?{_NAMES}",
+    "tail": r"( -n ?\+?\d+| -\d+)?( /\S*)*",
+    "uniq": r"( -[cdu])?",
+}
+"""The programs that can also write or wait, each with a pattern for the arguments with which it does neither."""
 _DIRECTORIES = ("", "/bin", "/usr/bin")
 _OPTIONS = frozenset({"_raw_params", "cmd", "argv", "chdir", "strip_empty_ends"})
 _SHELLS = (None, "/bin/sh", "/bin/bash", "/usr/bin/bash")
@@ -33,9 +46,9 @@ _VOLATILE = re.compile(r"/(dev|proc)/")  # reading there may never end, or give 
 _QUOTED = r"""'[^']*'|"[^"$`\\]*"|\\[^\n]"""
 _PLAIN = r"[\w@%+=:,./!-]"
 _TOKEN = re.compile(
-    rf"[ \t]*(?:(?P<ignored>[12]?> ?/dev/null|2>&1)(?=[ \t|&;]|$)|(?P<separator>\|\||&&|[|;])"
+    rf"[ \t]*(?:(?P<ignored>[12]?> ?/dev/null|2>&1)(?=[ \t\n|&;]|$)|(?P<separator>(?:\|\||&&|[|;\n])[ \t\n]*)"
     # A pattern must start with a slash, or it could expand to a file that is named like an option.
-    rf"|(?P<word>/(?:{_PLAIN}|[*?])*|(?:{_QUOTED}|{_PLAIN})+|\[|\])(?=[ \t|&;]|$))"
+    rf"|(?P<word>/(?:{_PLAIN}|[*?])*|(?:{_QUOTED}|{_PLAIN})+|\[|\])(?=[ \t\n|&;]|$))"
 )
 
 
@@ -79,6 +92,8 @@ def _is_reader(words: Sequence[str]) -> bool:
         return False
     if program == "find":
         return not any(word.startswith(_FIND_ACTIONS) for word in words)
-    if program == "systemctl":
-        return len(words) > 1 and words[1] in _SYSTEMCTL_QUERIES and not any(word.startswith("-") for word in words)
-    return program in _READERS and not any(map(_VOLATILE.search, words))
+    if any(map(_VOLATILE.search, words)):
+        return False
+    if pattern := _READING_ARGUMENTS.get(program):
+        return re.fullmatch(pattern, "".join(f" {word}" for word in words[1:])) is not None
+    return program in _READERS

@@ -31,7 +31,7 @@ class Uncertainties:
     def __init__(self) -> None:
         # uncertainties about the rest of the play, by host; the key None means all hosts
         self._rest: dict[str | None, Uncertainty] = {}
-        self._includes: dict[str, tuple[Position, Uncertainty]] = {}
+        self._includes: defaultdict[str, list[tuple[Position, Uncertainty]]] = defaultdict(list)  # outermost first
         self._handlers: defaultdict[str, dict[Task, Uncertainty | None]] = defaultdict(dict)
         self._extended: dict[Block, Block] = {}
         self._rescues: set[Block] = set()
@@ -40,21 +40,22 @@ class Uncertainties:
         """Return why `host` may not reach the task at `state`, or None if the host is certain to reach it."""
         if any(frame.block in self._rescues for frame in state.frames):
             return _EARLIER_FAILURE
-        if host in self._includes:
-            position, uncertainty = self._includes[host]
-            if state.position[: len(position)] == position:
-                return uncertainty
-            del self._includes[host]
+        includes = self._includes[host]
+        while includes and state.position[: len(includes[-1][0])] != includes[-1][0]:
+            includes.pop()
         handler = _handler_at(state)
-        return (handler and self._handlers[host].get(handler)) or self._rest.get(host) or self._rest.get(None)
+        others = (handler and self._handlers[host].get(handler), self._rest.get(host), self._rest.get(None))
+        return _combined([*(uncertainty for _, uncertainty in includes), *filter(None, others)])
 
     def add_rest(self, host: str | None, uncertainty: Uncertainty) -> None:
-        """Mark the rest of the play as uncertain for `host`, or for all hosts."""
-        self._rest.setdefault(host, uncertainty)
+        """Mark the rest of the play as uncertain for `host`, or for all hosts, after a task that may end it."""
+        goes_on = uncertainty.expected is False  # that task is not expected to run
+        first = self._rest.get(host, replace(uncertainty, expected=True))
+        self._rest[host] = first if goes_on else replace(first, expected=None)
 
     def add_include(self, host: str, state: HostState, uncertainty: Uncertainty) -> None:
         """Mark the tasks of the include at `state` as uncertain."""
-        self._includes.setdefault(host, (state.position, uncertainty))
+        self._includes[host].append((state.position, uncertainty))
 
     def notify(self, host: str, handlers: Sequence[Task], uncertainty: Uncertainty | None) -> None:
         """Record that `host` notifies `handlers`. `uncertainty` is None if the notification is certain.
@@ -63,8 +64,7 @@ class Uncertainties:
         """
         pending = self._handlers[host]
         for handler in handlers:
-            earlier = pending.get(handler, _EARLIER_FAILURE)
-            if earlier is not None and (uncertainty is None or earlier.contingent):
+            if handler not in pending or _likelihood(uncertainty) > _likelihood(pending[handler]):
                 pending[handler] = uncertainty
 
     def clear_handler(self, host: str, state: HostState) -> None:
@@ -91,6 +91,22 @@ class Uncertainties:
             extended = self._extended[block] = replace(block, tasks=[*block.tasks, rescue])
             self._extended[extended] = extended
         return replace(frame, block=self._extended[block])
+
+
+def _combined(uncertainties: Sequence[Uncertainty]) -> Uncertainty | None:
+    """Return the first of the `uncertainties` about one task. The task is expected to run only if all agree on that."""
+    if not uncertainties:
+        return None
+    expectations = {each.expected for each in uncertainties}
+    expected = False if False in expectations else None if None in expectations else True
+    return replace(uncertainties[0], expected=expected)
+
+
+def _likelihood(uncertainty: Uncertainty | None) -> int:
+    """Rank a notification, from one that needs a failure up to a certain one."""
+    if uncertainty is None:
+        return 4
+    return 0 if uncertainty.contingent else {False: 1, None: 2, True: 3}[uncertainty.expected]
 
 
 def _handler_at(state: HostState) -> Task | None:

@@ -15,6 +15,7 @@ from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdic
 from pyplay.planning.model.values import Pending
 from pyplay.planning.render.former_secrets import without_former_secrets
 from pyplay.planning.render.removals_document import orphans_document, removal_document
+from pyplay.planning.render.unknown_text import without_unknown_deletions
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -111,9 +112,28 @@ def _step(
         ],
         **({"may_remove": may_remove} if may_remove else {}),
         **({"preview": preview} if preview else {}),
+        **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
-        "diff": "" if step.private or not diffs else diff_text(list(map(without_former_secrets, hide(diffs)))),
+        "diff": "" if step.private or not diffs else diff_text(list(map(_shown_diff, hide(diffs)))),
     }
+
+
+def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
+    """Return the keys that say what `step` does if the host stays as it is now. Empty ones are left out."""
+    is_certain = step.settled and not step.harmless
+    keys = {
+        "expected": step.expected and not is_certain and step.expected.value,
+        "assumed": step.assumed,
+        "quiet": step.is_quiet,
+        "follows": step.follows and hide(step.follows),
+        "removes": step.removes,
+        "declaration": step.declaration and hide(step.declaration),
+    }
+    return {name: value for name, value in keys.items() if value}
+
+
+def _shown_diff(diff: Mapping[str, Any]) -> Mapping[str, Any]:
+    return without_unknown_deletions(without_former_secrets(diff))
 
 
 def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, private: bool) -> dict[str, Any]:

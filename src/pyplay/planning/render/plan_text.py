@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import json
-import re
-from itertools import chain, groupby
+from itertools import groupby
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.render.folding import folded
+from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, shown_totals
 from pyplay.planning.render.removals_text import diff_lines, host_names, removal_lines, totals_text, write_removals
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.shown import one_line
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
@@ -38,7 +38,7 @@ _SIGNS = {  # by kind of step: the sign, its colour, and its description in the 
 }
 _TOTALS = {
     "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
-    "remove": "to remove", "may_change": "may change", "undecided": "undecided",
+    "remove": "to remove", "may_change": "may change", "undecided": "undecided", "rechecked": "to check again",
 }  # fmt: skip
 _CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
 _INDENT = " " * 8
@@ -71,19 +71,12 @@ class PlanText:
         for line in (*_advice_lines(document), summary(document)):
             self._output.line(line)
 
-    def _blocks(self, groups: Sequence[JsonObject]) -> Iterator[tuple[Sequence[str], list[str]]]:
-        """Yield the lines and the hosts of each block.
-
-        Without -v, hosts also share a block if they differ only in which part of a delegate's file may change.
-        """
-        blocks: dict[tuple[str, ...], dict[tuple[str, ...], list[str]]] = {}
+    def _blocks(self, groups: Sequence[JsonObject]) -> Iterable[tuple[Sequence[str], list[str]]]:
+        """Return the lines and the hosts of each block. Hosts share a block if they differ in nothing that is shown."""
+        blocks: dict[tuple[str, ...], list[str]] = {}
         for group in groups:
-            lines = tuple(self._group_lines(group))
-            steps = group["steps"] if self._output.verbosity else list(map(_without_part_names, group["steps"]))
-            common = lines if steps == group["steps"] else tuple(self._group_lines({**group, "steps": steps}))
-            blocks.setdefault(common, {}).setdefault(lines, []).extend(group["hosts"])
-        for common, variants in blocks.items():
-            yield common if len(variants) > 1 else next(iter(variants)), list(chain(*variants.values()))
+            blocks.setdefault(tuple(self._group_lines(group)), []).extend(group["hosts"])
+        return blocks.items()
 
     def _heading(self, hosts: Sequence[str]) -> str:
         return self._output.painted(one_line(host_names(self._output, hosts)) + ":", "highlight")
@@ -98,25 +91,34 @@ class PlanText:
             return
         if last is not None:
             yield from self._steps_lines([step for step in steps[:last] if step["verdict"] == "change"])
-            yield from self._step_lines(steps[last], "")
+            yield from self._step_lines(steps[last], set())
         yield f"      {group['status']}{' because of another host' if last is None else ''}: apply skips it"
 
     def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[str]:
-        reason = ""
-        steps = list(filter(self._is_shown, steps))
-        steps = steps if self._output.verbosity else list(folded(steps))
-        for is_contingent, run in groupby(steps, lambda step: step["verdict"] == "contingent"):
-            if is_contingent and not self._output.verbosity:
+        listed, rechecked = counted_at_causes(steps, self._is_shown)
+        told = set[str]()  # the reasons that an earlier entry has given
+        if self._output.verbosity:
+            for step in listed:
+                yield from self._step_lines(step, set())
+            return
+        for is_contingent, run in groupby(folded(listed), lambda step: step["verdict"] == "contingent"):
+            if is_contingent:
                 names = ", ".join(dict.fromkeys(step["task"] for step in run))
                 yield self._format_line("contingent", f"if something above fails: {names}")
                 continue
             for step in run:
-                yield from self._step_lines(step, reason)
-                reason = step["reason"]
+                yield from self._step_lines(step, told)
+                if step["rechecked"]:
+                    yield _detail_line(f"after it, {_rechecked_text(step['rechecked'])}")
+                    told.add(f"what '{step['task']}' does")
+        if rechecked:
+            yield self._format_line("none", _rechecked_text(rechecked))
 
     def _is_shown(self, step: JsonObject) -> bool:
         if self._output.verbosity or step["replacement"]:
             return True
+        if step.get("quiet"):
+            return False
         if step["verdict"] in ("none", "read"):
             return not step["settled"]
         row = traits_of(step["module"])
@@ -124,38 +126,44 @@ class PlanText:
             return row.name != "tempfile"
         return not step["harmless"] or (row.may_stop and step["verdict"] != "contingent")
 
-    def _step_lines(self, step: JsonObject, last_reason: str) -> Iterator[str]:
-        verdict, settled = step["verdict"], step["settled"]
+    def _step_lines(self, step: JsonObject, told: set[str]) -> Iterator[str]:
+        """Yield the entry of `step`. `told` holds the reasons that need no repeating, and gets that of `step`."""
+        verdict = step["verdict"]
         task_label = ("handler: " if step["handler"] else "") + step["task"]
         task_label += f", on {step['scope']}" if step["scope"] else ""
-        resources: list[JsonObject] = step["resources"] if verdict in ("none", "change") else []
-        shows_all = not settled or self._output.verbosity or step["replacement"]
-        shown = [resource for resource in resources if shows_all or resource["change"] != "none"]
-        for resource in shown:
-            change = resource["change"]
+        subject = f"{short_name(step['module'])} {step['subject']}".strip()
+        if not self._output.verbosity and (remark := _only_remark(step)):
+            yield self._format_line("action" if is_expected_handler(step) else verdict, subject + remark, task_label)
+            return
+        resources = self._shown_resources(step)
+        for resource in resources:
+            change, settled = resource["change"], step["settled"]
             name = _resource_name(resource)
             kind = "unsettled" if not settled and change in ("create", "update") else change
             name += _CAUSES.get(resource["cause"], "") + (", may change" if change == "none" and not settled else "")
             yield self._format_line(kind, name, task_label)
             yield from _resource_details(resource, step)
         if not resources:
-            subject = f"{short_name(step['module'])} {step['subject']}".strip()
-            subject += ", may change" if verdict == "none" and not settled else ""
+            subject += ", may change" if verdict == "none" and not step["settled"] else ""
             yield self._format_line(verdict, subject, task_label)
-        if "condition" in step:
-            yield _detail_line(f"when: {step['condition']}")
-        yield from _preview_lines(step)
-        for resource in step.get("may_remove", ()):
-            yield _detail_line(f"if it runs, it removes {_format_loss(resource['loss'])}")
-        yield from diff_lines(self._output, step["diff"], len(shown))
+            yield from _undecided_lines(step)
+        yield from diff_lines(self._output, step["diff"], len(resources))
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])
-        if verdict in ("failure", "tolerated"):
-            yield from (_detail_line(step["reason"]), _detail_line(f"at {step['place']}"))
-        elif step["reason"] and (step["reason"] != last_reason or verdict == "undecided"):
-            yield _detail_line(f"depends on {step['reason']}")
-        if step["open_ended"]:
-            yield _detail_line("its tasks, and tasks that use its variables, are not checked against the plan")
+        yield from map(_detail_line, _reason_lines(step, told))
+        told.add(step["reason"])
+
+    def _shown_resources(self, step: JsonObject) -> list[JsonObject]:
+        if step["verdict"] not in ("none", "change"):
+            return []
+        resources: list[JsonObject] = step["resources"]
+        if "preview" in step:  # it has the content that `resources` only call unknown
+            previews = {each["id"]: each for each in step["preview"]}
+            resources = [{**previews.get(each["id"], each), "cause": each["cause"]} for each in resources]
+        if self._output.verbosity or step["replacement"]:
+            return resources
+        changing = [each for each in resources if each["change"] != "none"]
+        return changing or resources
 
     def _replacement_lines(self, replacement: JsonObject) -> Iterator[str]:
         yield from map(_detail_line, replacement["notes"])
@@ -185,8 +193,44 @@ def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[str]:
             yield _detail_line(_format_attribute(attribute))
 
 
-def _preview_lines(step: JsonObject) -> Iterator[str]:
-    """Yield what an undecided step would change if it ran now."""
+def _only_remark(step: JsonObject) -> str:
+    """If one line can say all about the undecided `step`, return what follows its subject there. Otherwise ""."""
+    would_change = any(each["change"] != "none" for each in step.get("preview", ()))
+    has_details = would_change or any(step.get(key) for key in ("may_remove", "diff", "replacement", "open_ended"))
+    if step["verdict"] != "undecided" or has_details:
+        return ""
+    if step.get("expected") in ("skipped", "unchanged"):  # it is listed only because it is a removal
+        return ", removes nothing as the host is now"
+    if is_expected_handler(step):
+        return ", expected"
+    return ", may run" if step["handler"] else ""
+
+
+def _rechecked_text(count: int) -> str:
+    which = "1 resource or task that needs" if count == 1 else f"{count:,} resources and tasks that need"
+    return f"apply checks again {which} nothing now; -v lists them"
+
+
+def _reason_lines(step: JsonObject, told: set[str]) -> Iterator[str]:
+    reason = step["reason"]
+    if step["verdict"] in ("failure", "tolerated"):
+        yield from (reason, f"at {step['place']}")
+    elif reason and step.get("assumed") and ("expected" in step or "preview" in step):
+        yield f"depends on {reason}; shown with present values"
+    elif reason and (reason not in told or step["verdict"] == "undecided"):
+        yield f"depends on {reason}"
+    if step["open_ended"]:
+        yield "its tasks, and tasks that use its variables, are not checked against the plan"
+
+
+def _undecided_lines(step: JsonObject) -> Iterator[str]:
+    """Yield what an undecided step waits for, and what it would change if it ran now."""
+    if "condition" in step:
+        yield _detail_line(f"when: {step['condition']}")
+    if step.get("expected") == "skipped":
+        yield _detail_line("as the host is now, it is skipped")
+    elif step.get("expected") == "runs" and "condition" in step:
+        yield _detail_line("as the host is now, it runs")
     changing = [each for each in step.get("preview", ()) if each["change"] != "none"]
     if "preview" in step and not changing:
         yield _detail_line("if it ran now, it would change nothing")
@@ -194,24 +238,15 @@ def _preview_lines(step: JsonObject) -> Iterator[str]:
         if not (resource["change"] == "remove" and "may_remove" in step):
             yield _detail_line(f"if it ran now: {_SIGNS[resource['change']][0]} {_resource_name(resource)}")
             yield from _resource_details(resource, step)
-
-
-def _without_part_names(step: JsonObject) -> JsonObject:
-    """If `step` is delegated and only may change something, return it with each `FILE#PART` shortened to `FILE#…`."""
-    if step["settled"] or step["verdict"] != "none" or not step["scope"]:
-        return step
-    resources = [
-        item if item["kind"] == "path" else {**item, "id": re.sub(r"(?s)#.*", "#…", item["id"])}
-        for item in step["resources"]
-    ]
-    return {**step, "resources": resources}
+    for resource in step.get("may_remove", ()):
+        yield _detail_line(f"if it runs, it removes {_format_loss(resource['loss'])}")
 
 
 def summary(document: JsonObject) -> str:
     """Return the last line of a plan."""
     if document.get("destroy"):
         return f"Destroy: {totals_text(document['orphans']) or 'nothing to do'}."
-    totals = document["totals"]
+    totals = shown_totals(document)
     hosts = dict.fromkeys(("planned", "failed", "unreachable"), 0)
     for group in document["groups"]:
         hosts[group["status"]] += len(group["hosts"])
@@ -243,10 +278,22 @@ def pluralize(count: int, noun: str) -> str:
 
 def _advice_lines(document: JsonObject) -> Iterator[str]:
     """Yield a hint if the plan would be more complete if it were allowed to run certain tasks."""
-    steps = (step for group in document["groups"] for step in group["steps"])
-    names = dict.fromkeys(f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"])
-    if names:
-        tasks = one_line(", ".join(names))
+    steps = [step for group in document["groups"] for step in group["steps"]]
+    if all(step["settled"] or step["harmless"] for step in steps):
+        return
+    if declarations := list(dict.fromkeys(one_line(step["declaration"]) for step in steps if "declaration" in step)):
+        which = (
+            "this task only reads, plans can run it"
+            if len(declarations) == 1
+            else "these tasks only read, plans can run them"
+        )
+        yield f"If {which}. Set or extend this under [pyplay] in ansible.cfg."
+        yield f"read_only_tasks = {declarations[0]}"
+        yield from (f"    {line}" for line in declarations[1:])
+    elif names := dict.fromkeys(
+        f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"]
+    ):
+        tasks = one_line(", ".join(names))  # a task without a name cannot be declared
         yield f"For a more complete plan, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
 
 

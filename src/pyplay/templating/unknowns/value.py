@@ -12,9 +12,11 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP
 from pyplay.templating.omit import OMIT
+from pyplay.templating.undefined import Undefined
+from pyplay.templating.unknowns.present import Doubt, Present, Unset, assume
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
 AFTER_APPLY = "(known after apply)"
 
@@ -29,9 +31,10 @@ class Unknown(Placeholder):
         members: The keys that the value will have, with their possibly unknown values. It is None unless the value is
             the result of a task that is certain to run.
         text: How a plan displays the value, including any known parts: "/opt/app-(known after apply)".
+        present: What it would be if the host stayed as it is now, if that is known. Only previews see it.
     """
 
-    __slots__ = ("decided_by", "defined", "members", "reason", "text")
+    __slots__ = ("decided_by", "defined", "members", "present", "reason", "text")
 
     def __init__(
         self,
@@ -41,13 +44,21 @@ class Unknown(Placeholder):
         defined: bool = False,
         members: Mapping[str, Any] | None = None,
         text: str = AFTER_APPLY,
+        present: Present | None = None,
     ) -> None:
         self.reason, self.decided_by, self.members, self.text = reason, decided_by, members, text
         self.defined = defined or members is not None
+        self.present = present
 
     def derived(self, **shape: Any) -> Unknown:
-        """Return another unknown with the same cause. `shape` may set `defined`, `members` and `text`."""
+        """Return another unknown with the same cause. `shape` may set `defined`, `members`, `text` and `present`."""
         return Unknown(self.reason, self.decided_by, **shape)
+
+    def rendered(self, render: Callable[[Any], Any]) -> Any:
+        """Return the present value in a preview that assumes it, and otherwise the unknown itself."""
+        if self.present is None or not assume(self.present):
+            return self
+        return Undefined(name=self.reason) if self.present.value is Unset.UNSET else render(self.present.value)
 
     def __getitem__(self, key: Any) -> Any:
         if self.members is not None and isinstance(key, str) and key in self.members:
@@ -90,6 +101,13 @@ class UnknownUseError(TemplateError):
         """Return the error unchanged."""
         del prefix
         return self
+
+
+def expected_value(value: Any) -> Any:
+    """Return the present value of the unknown `value` if nothing speaks against it, and otherwise `value`."""
+    while isinstance(value, Unknown) and value.present is not None and value.present.doubt is Doubt.NONE:
+        value = value.present.value
+    return value
 
 
 def unknown_in(value: Any) -> Unknown | None:

@@ -1,0 +1,268 @@
+"""Work out what an item is *expected* to do: what it does if the host stays as it is now.
+
+After a command, nothing on a host is certain any more, and every later step is unsettled or undecided. That is what the
+apply must reckon with, but it tells a reader nothing. So each such item is evaluated once more, with present values in
+place of the unknown ones. The text of a plan then only counts the steps that are expected to do nothing.
+
+An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply checks and does the same as
+it would without it, and names the change in its summary.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Effect
+from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, Step, Verdict
+from pyplay.planning.predict.predicted_results import facts_changed_by
+from pyplay.planning.predict.present_values import present_result, with_loop_variables
+from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated
+from pyplay.planning.predict.probes import will_be_disturbed
+from pyplay.planning.predict.read_only_tasks import is_declared, suggested_declaration
+from pyplay.planning.record.claiming import may_destroy
+from pyplay.planning.record.conditions import any_of, truth_of
+from pyplay.planning.record.recording import contacts_host
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.blocking import BlockingLookup
+from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import replace
+from pyplay.tasks.arguments import render_arguments
+from pyplay.tasks.loops import evaluate_loop
+from pyplay.templating.syntax import is_template
+from pyplay.templating.unknowns.present import Assumptions, Doubt, Present
+from pyplay.templating.unknowns.value import Unknown, unknown_in
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.planning.predict.predicted_results import ResultShape
+    from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.templating.templar import Templar
+
+
+class Reach(NamedTuple):
+    """Whether the run gets as far as an item's own `when`: for certain, and if the host stays as it is now."""
+
+    is_certain: bool
+    expected: bool | None
+
+
+class _Outcome(NamedTuple):
+    """What one loop item is expected to do. `runs` is None if that is unknown even with present values."""
+
+    runs: bool | None
+    preview: Preview
+    templar: Templar
+    item_vars: Variables
+
+
+class ExpectedItem:
+    """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran."""
+
+    def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach) -> None:
+        self._step, self._probe, self._answer, self._reach = step, probe, answer, reach
+        self._item, self._task = probe.recorder.item, probe.recorder.item.task
+        self._outcomes: Sequence[_Outcome] | None = None  # None if the items of the loop are unknown
+
+    # -- the step ------------------------------------------------------------------------------------------------
+
+    async def completed_step(self, cause: str) -> Step:
+        """Return the step with its expectation and preview. `cause` is the task that has unsettled its probe."""
+        assumptions = Assumptions()
+        shown = self._outcomes = await self._evaluate(assumptions)
+        expected = self._expectation()
+        if expected is Expectation.RUNS:
+            self._add_to_forecast()
+        step = replace(self._step, expected=expected)
+        if not (step.is_expected_idle or step.harmless) and Doubt.OUTDATED in assumptions.refused:
+            # An outdated value must not hide a step, but a preview with it tells more than none.
+            assumptions = Assumptions(Doubt.OUTDATED)
+            shown = await self._evaluate(assumptions) or shown
+        if step.is_uncertain or assumptions.is_used:
+            step = _with_previews(step, [each.preview for each in shown or ()])
+        return replace(
+            step,
+            assumed=assumptions.is_used,
+            follows=self._followed_task(cause) if step.is_expected_idle else "",
+            removes=step.is_uncertain and not step.harmless and self._may_remove(step),
+            declaration=self._declaration(step),
+        )
+
+    def _expectation(self) -> Expectation | None:
+        if self._outcomes is None:
+            return None
+        running = [each for each in self._outcomes if each.runs is not False]
+        if not running:
+            return Expectation.SKIPPED
+        if all(each.preview.changes is False for each in running):
+            return Expectation.UNCHANGED
+        return Expectation.RUNS if all(each.runs for each in running) else None
+
+    def _add_to_forecast(self) -> None:
+        previews = (each.preview for each in self._outcomes or () if each.preview.changes)
+        if changing := tuple(each for preview in previews for each in preview.resources if each.changes):
+            self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, expected=changing))
+
+    def _followed_task(self, cause: str) -> str:
+        forecast = self._probe.forecast
+        tasks = (cause, forecast.task_with_mark(OPAQUE), self._step.decided_by, forecast.first)
+        earlier = (name for name in (*tasks, forecast.task_with_mark(UNSEEN)) if name and name != self._task.label)
+        return str.__str__(next(earlier, ""))
+
+    def _may_remove(self, step: Step) -> bool:
+        found = (*step.preview, *(each for call in step.probes for each in call.resources))
+        args = self._item.arguments or self._task.args
+        if unknown_in((args.get("state"), args.get("force"))) is not None or is_template(args.get("state")):
+            return True
+        return may_destroy(args) or any(each.change is Change.REMOVE for each in found)
+
+    def _declaration(self, step: Step) -> str:
+        is_open = step.harmless and not step.is_expected_idle
+        if not is_open or is_declared(self._task, self._item.context.settings):
+            return ""
+        return suggested_declaration(self._task)
+
+    # -- evaluating it again -------------------------------------------------------------------------------------
+
+    async def _evaluate(self, assumptions: Assumptions) -> list[_Outcome] | None:
+        """Return the outcome of each loop item that the step stands for, or None if the items are unknown."""
+        base = self._item.templar()
+        if (probed := self._from_probe()) is not None:
+            return [_Outcome(runs=True, preview=probed, templar=base, item_vars={})]
+        try:
+            items = assumptions.call(self._loop_variables, base)
+        except (AuthorError, BlockingLookup):
+            return [] if self._runs_without_items(base, assumptions) is False else None
+        outcomes: list[_Outcome] = []
+        facts: dict[str, Any] = {}  # each item of a `set_fact` sees what the earlier ones have set
+        for item_vars in items:
+            templar = base.with_vars({**facts, **item_vars})
+            runs, preview = self._runs(templar, assumptions), Preview()
+            if runs is not False or self._step.item != WHOLE_TASK:
+                with suppress(AuthorError, BlockingLookup):
+                    preview = await self._preview(templar, assumptions, runs=bool(runs))
+            facts.update(_facts_of(preview))
+            outcomes.append(_Outcome(runs, preview, templar, item_vars))
+        return outcomes
+
+    def _from_probe(self) -> Preview | None:
+        """Return what the item's own probe has found, unless present values or a run of the task would tell more."""
+        step, answer, forecast = self._step, self._answer, self._probe.forecast
+        if answer is None or step.is_uncertain or step.harmless:
+            return None
+        if step.verdict is Verdict.READ:
+            is_outdated = is_read_outdated(self._task, self._item.arguments or {}, forecast)
+            return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
+        if step.verdict is Verdict.NONE:
+            sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
+            has_new_source = any(map(self._probe.journal.forecast(CONTROLLER).writes, sources))
+            if step.replacement or has_new_source or will_be_disturbed(list(step.resources), forecast.expected):
+                return Preview(answer, is_outdated=True)
+            return Preview(answer, changes=False)
+        if self._probe.unknown_content is not None and not (step.replacement or step.recreated):
+            return None
+        if answer.get("skipped"):  # it has no check mode
+            return Preview(changes=True if traits_of(step.action).text == "command" else None)
+        return Preview(answer, changes=True)
+
+    def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
+        position, unknown = self._step.item, unknown_in(self._item.item_vars)
+        if position == WHOLE_TASK:
+            return list(evaluate_loop(self._task, templar).variables())
+        if unknown is None or unknown.present is not None:
+            return [{}]
+        with suppress(AuthorError, BlockingLookup, IndexError):  # an item such as "/srv/{{ ansible_fqdn }}"
+            return [list(evaluate_loop(self._task, templar).variables())[position]]
+        return [{}]
+
+    def _runs_without_items(self, templar: Templar, assumptions: Assumptions) -> bool | None:
+        """Like `_runs`, with unknown loop variables. A false `when` often guards a loop that cannot be evaluated."""
+        control = self._task.loop_control
+        names = ("item", "ansible_loop", *((control.loop_var, control.index_var) if control else ()))
+        unknown = Unknown(self._step.reason, defined=True)
+        return self._runs(templar.with_vars({str(name): unknown for name in names if name}), assumptions)
+
+    def _runs(self, templar: Templar, assumptions: Assumptions) -> bool | None:
+        if not self._step.is_uncertain:
+            return True
+        if self._reach.expected is False:
+            return False
+        with suppress(AuthorError, BlockingLookup):
+            holds = assumptions.call(truth_of, templar, self._task.when, "when")
+            if not isinstance(holds, Unknown):
+                return holds and self._reach.expected
+        return None
+
+    async def _preview(self, templar: Templar, assumptions: Assumptions, *, runs: bool) -> Preview:
+        task, args = self._task, self._item.arguments
+        if args is None or unknown_in(args) is not None:
+            args = assumptions.call(render_arguments, task, templar, self._item.context.names)
+        if not contacts_host(task):
+            return self._computed(templar, args, assumptions) if runs else Preview()
+        previewer = Previewer(self._step, self._probe, assumptions, is_reached=self._reach.is_certain)
+        preview = await previewer.preview(templar, args, runs=runs)
+        # A replacement is a change even where the module finds none.
+        return replace(preview, answer=None, changes=None) if self._step.replacement else preview
+
+    def _computed(self, templar: Templar, args: ModuleOptions, assumptions: Assumptions) -> Preview:
+        """Return the outcome of an action that needs no host."""
+        name, success = traits_of(self._task.resolved_action).name, {"changed": False, "failed": False}
+        if name == "set_fact":
+            return Preview({**success, "ansible_facts": dict(args)}, changes=False)
+        if name == "assert":
+            conditions = args.get("that")
+            if assumptions.call(truth_of, templar, conditions if is_list(conditions) else [conditions], "that") is True:
+                return Preview(success, changes=False)
+        if name == "include_vars" and self._answer is not None:
+            return Preview(self._answer, changes=False)
+        return Preview()
+
+    # -- what later tasks see; call these after `completed_step` -------------------------------------------------
+
+    def result(self, predicted: Unknown, shape: ResultShape) -> Present | None:
+        """Return the present value of the item's result, of which `predicted` is certain."""
+        if self._outcomes is None:
+            return None
+        results = [
+            with_loop_variables(present_result(predicted, shape, templar, preview, runs=runs), item_vars)
+            for runs, preview, templar, item_vars in self._outcomes
+        ]
+        if self._step.item != WHOLE_TASK:
+            return Present(results[0])
+        states = {key: any_of([each[key] for each in results]) for key in ("changed", "failed")}
+        runs = {each.runs for each in self._outcomes}
+        skipped = predicted.derived() if None in runs else True not in runs
+        return Present({**states, "skipped": skipped, "results": results})
+
+    def variable(self, name: str, before: Present | None) -> Present | None:
+        """Return the present value of the variable `name`, which the item may set. `before` is that before the item."""
+        if self._outcomes is None:
+            return None
+        running = [each for each in self._outcomes if each.runs is not False]
+        if not running:
+            return before
+        if traits_of(self._task.resolved_action).shown == "facts":  # gathering them again would give the same now
+            fact_path = self._task.args.get("fact_path")
+            changed = facts_changed_by(self._probe.forecast.expected, str(fact_path or ""))
+            is_changed = name.removeprefix("ansible_") in changed
+            return before._replace(doubt=Doubt.OUTDATED) if before and is_changed else before
+        if not all(each.runs and name in _facts_of(each.preview) for each in running):
+            return None
+        last = running[-1].preview
+        return Present(_facts_of(last)[name], Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE)
+
+
+def _facts_of(preview: Preview) -> Mapping[str, Any]:
+    facts = (preview.answer or {}).get("ansible_facts")
+    return facts if is_map(facts) else {}
+
+
+def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
+    resources = tuple(each for preview in previews for each in preview.resources)
+    diffs = tuple(each for preview in previews for each in preview.diffs)
+    # Without a new diff the old one stays, since an apply shows from it how a file was edited after the plan.
+    return replace(step, preview=resources, diffs=diffs or step.diffs)

@@ -1,0 +1,130 @@
+"""Give the unknowns that an item leaves behind their present values: its result, and the variables that it sets.
+
+That is how an expectation travels. A `template` that is right now has the present result `changed: false`, so its
+handler, and a task with `when: result is changed`, are expected not to run.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.contract import outcome
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.record.conditions import truth_of
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.blocking import BlockingLookup
+from pyplay.source.shapes import is_list, is_map
+from pyplay.tasks.arguments import render_arguments
+from pyplay.templating.scope import MISSING
+from pyplay.templating.unknowns.present import Assumptions, Doubt, Present, Unset
+from pyplay.templating.unknowns.value import Unknown, unknown_in
+
+if TYPE_CHECKING:
+    from pyplay.planning.predict.predicted_results import ResultShape
+    from pyplay.planning.predict.preview import Preview
+    from pyplay.source.shapes import Variables
+    from pyplay.tasks.item_run import ItemRun
+    from pyplay.templating.templar import Templar
+
+_COMMAND_UNDER_CHECK: dict[str, Any] = {
+    "changed": False, "failed": False, "skipped": True, "rc": 0,
+    "stdout": "", "stdout_lines": [], "stderr": "", "stderr_lines": [],
+}  # fmt: skip
+
+
+def present_result(
+    predicted: Unknown, shape: ResultShape, templar: Templar, preview: Preview, *, runs: bool | None
+) -> Any:
+    """Return the result that an item registers if the host stays as it is now. It may be partly unknown.
+
+    `predicted` is what is certain about that result, and `runs` whether the item is expected to run.
+    """
+    task, unknown = shape.task, predicted.derived()
+    if runs is False:
+        return outcome.skipped(task.when[0] if task.when else False)
+    if runs is None:
+        is_unchanged = preview.changes is False and not (task.changed_when or preview.only_reads)
+        members = dict.fromkeys(("failed", "skipped", "skip_reason"), unknown)
+        return predicted.derived(members={**members, "changed": False if is_unchanged else unknown})
+
+    answer = preview.answer and outcome.without_internal_keys(preview.answer)
+    if answer and not (preview.changes or preview.is_outdated):
+        result = _after_conditions(answer, shape, templar, unknown)
+        # A failure that would stop the host is no basis for anything: an earlier task is probably there to prevent it.
+        if result is not None and (result["failed"] is False or shape.survives):
+            return result
+    members = dict(predicted.members or shape.unknown(predicted.reason, changed=None).members or {})
+    if preview.changes:
+        members["changed"] = True
+    members = _after_conditions(predicted.derived(members=members), shape, templar, unknown) or members
+    if traits_of(task.resolved_action).ahead == "command":
+        return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Doubt.INVENTED))
+    return predicted.derived(members=members, present=Present(answer, Doubt.OUTDATED) if answer else None)
+
+
+def _after_conditions(result: Any, shape: ResultShape, templar: Templar, unknown: Unknown) -> dict[str, Any] | None:
+    """Return the members of `result` after `changed_when` and `failed_when`, or None if `until` may not hold yet."""
+    task = shape.task
+    members: dict[str, Any] = dict(result.members or {}) if isinstance(result, Unknown) else result
+    if isinstance(task.register, str):
+        templar = templar.with_vars({task.register: result})
+
+    def truth(keyword: str) -> bool | Unknown:
+        with suppress(AuthorError, BlockingLookup):
+            return Assumptions().call(truth_of, templar, getattr(task, keyword), keyword)
+        return unknown
+
+    if task.changed_when:
+        members["changed"] = truth("changed_when")
+    if task.failed_when:
+        members["failed"] = truth("failed_when")
+    return members if isinstance(result, Unknown) or truth("until") is True else None
+
+
+def value_before(item: ItemRun, name: str) -> Present | None:
+    """Return the present value of the variable or fact `name`, which `item` is about to make unknown."""
+    scope = item.templar().scope
+    value = scope.get(name)
+    if traits_of(item.task.resolved_action).layer == "facts" and is_map(facts := scope.get("ansible_facts")):
+        value = facts.get(name.removeprefix("ansible_"), value)
+    if isinstance(value, Unknown):
+        return value.present
+    return Present(Unset.UNSET if value is MISSING else value)
+
+
+def with_present_values(item: ItemRun, facts: Variables) -> Variables:
+    """Return `facts`, which the `set_fact` of `item` sets, with the present values of their unknown parts."""
+    for doubt in (Doubt.NONE, Doubt.OUTDATED):
+        assumptions = Assumptions(doubt)
+        with suppress(AuthorError, BlockingLookup):
+            args = assumptions.call(render_arguments, item.task, item.templar(), item.context.names)
+            facts = _paired(facts, args, doubt)
+        if Doubt.OUTDATED not in assumptions.refused:
+            break
+    return facts
+
+
+def _paired(value: Any, present: Any, doubt: Doubt) -> Any:
+    """Return `value`, in which each unknown without a present value has the matching part of `present` as that."""
+    if isinstance(value, Unknown):
+        if value.present is not None or unknown_in(present) is not None:
+            return value
+        shape = {"defined": value.defined, "members": value.members, "text": value.text}
+        return value.derived(**shape, present=Present(present, doubt))
+    if unknown_in(value) is None:
+        return value
+    if is_map(value) and is_map(present):
+        return {key: _paired(each, present.get(key, each), doubt) for key, each in value.items()}
+    if is_list(value) and is_list(present) and len(value) == len(present):
+        return [_paired(each, other, doubt) for each, other in zip(value, present, strict=True)]
+    return value
+
+
+def with_loop_variables(result: Any, item_vars: Variables) -> Any:
+    """Return the possibly unknown `result` of a loop item with the item's variables, as `results` lists it."""
+    if not isinstance(result, Unknown):
+        return {**result, **item_vars}
+    members = result.members or dict.fromkeys(("changed", "failed", "skipped", "skip_reason"), result.derived())
+    present = result.present and result.present._replace(value=with_loop_variables(result.present.value, item_vars))
+    return result.derived(members={**members, **item_vars}, present=present)

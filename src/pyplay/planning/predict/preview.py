@@ -1,0 +1,189 @@
+"""Ask a host what an item would do now, when its unknown values are replaced by their present ones.
+
+A *preview* is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
+check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
+of earlier tasks, and runs no lookup that may have side effects.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.registry import action_of
+from pyplay.contract.outcome import add_standard_keys
+from pyplay.ledger.resources.bounds import cost_of_keeping
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.model.steps import CONTROLLER
+from pyplay.planning.predict.probed_item import run_with_known_content
+from pyplay.planning.predict.probes import content_diffs, without_known_content
+from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
+from pyplay.planning.predict.undecided import can_ask_host, extra_call, tolerating_errors
+from pyplay.planning.record import traits
+from pyplay.planning.record.conditions import truth_of
+from pyplay.planning.record.examine import Terms, examine
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.booleans import may_be_true, read_boolean
+from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
+from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.keywords import timeout_of
+from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
+from pyplay.templating.unknowns.present import Assumptions, Doubt
+from pyplay.templating.unknowns.value import unknown_in
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.planning.model.forecast import Forecast
+    from pyplay.planning.model.steps import Step
+    from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.templating.templar import Templar
+
+# Without these options, a task still changes the same files in the same places.
+_OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")
+_WITHOUT_PREVIEW = ("synchronize", "tempfile", "uri")
+_PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
+_MAX_READ_SECONDS = 30  # a command may wait for something that only the apply will bring about
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """What one item would do if it ran now.
+
+    Attributes:
+        answer: The action's result, or None if there is none that holds for the task as a whole.
+        changes: Whether the action changes the host, whatever it reports. None if that is unknown.
+        is_outdated: Whether a change that the plan expects makes `answer` wrong.
+        only_reads: Whether the item is known to do nothing but read.
+    """
+
+    answer: Result | None = None
+    changes: bool | None = None
+    resources: tuple[Resource, ...] = ()
+    diffs: tuple[Mapping[str, Any], ...] = ()
+    is_outdated: bool = False
+    only_reads: bool = False
+
+
+class Previewer:
+    """Previews the item of `probe`, whose step is `step`. `is_reached` means that only its own `when` can skip it."""
+
+    def __init__(self, step: Step, probe: ItemProbe, assumptions: Assumptions, *, is_reached: bool) -> None:
+        self._step, self._probe, self._assumptions, self._is_reached = step, probe, assumptions, is_reached
+        self._item, self._task = probe.recorder.item, probe.recorder.item.task
+
+    async def preview(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> Preview:
+        """Return what the item would do with `args`. `runs` means that it is expected to run."""
+        task, row = self._task, traits_of(self._task.resolved_action)
+        with tolerating_errors(self._probe):
+            must_run = is_marked_read_only(task, templar, self._item.context.settings) or (
+                task.check_mode is None and is_reading_command(task, args)
+            )
+            if must_run or traits.is_read(task):
+                answer = await self._read(templar, args, check_mode=not must_run) if runs else None
+                return Preview(answer, changes=False, only_reads=True)
+            if traits.always_runs(task, args) or _restarts(args):
+                return Preview(changes=True)
+            if runs and row.ahead == "command" and unknown_in(args) is None and self._can_ask():
+                return await self._check(templar, args)  # it has `creates` or `removes`
+            if self._may_check(templar, args, runs=runs):
+                return await self._check(templar, args)
+        return Preview()
+
+    def _can_ask(self) -> bool:
+        may_be_private = may_be_true(self._task.no_log) and not self._step.private
+        is_plugin = self._item.context.names.action_plugin(self._task) is not None
+        return not (may_be_private or is_plugin) and can_ask_host(self._step, self._probe)
+
+    async def _read(self, templar: Templar, args: ModuleOptions, *, check_mode: bool) -> Result | None:
+        """Run a task that only reads. Return None if it cannot run, or if its answer would be of no use."""
+        task = self._task
+        if task.async_seconds or traits_of(task.resolved_action).shown == "facts" or unknown_in(args) is not None:
+            return None
+        if not self._can_ask() or is_read_outdated(task, args, self._probe.forecast):
+            return None
+        with tolerating_errors(self._probe):
+            limit = self._assumptions.call(timeout_of, templar, task) if task.timeout is not None else None
+            call = extra_call(self._probe, templar, args, diff=False, check_mode=check_mode)
+            async with asyncio.timeout(limit or _MAX_READ_SECONDS):
+                answer = await action_of(task.resolved_action)(call)
+            return None if answer.get("skipped") else add_standard_keys(answer)
+        return None
+
+    def _may_check(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> bool:
+        """Whether to probe. A preview sends a secret, asks a server or runs third-party code only if `--check` does."""
+        row = traits_of(self._task.resolved_action)
+        if self._step.harmless or not row.may_manage or row.fence or row.name in _WITHOUT_PREVIEW:
+            return False
+        if not self._can_ask():
+            return False
+        if runs or not (self._step.private or _reaches_further(self._task, args)):
+            return True
+        as_in_check_mode = Assumptions(Doubt.INVENTED)
+        return self._is_reached and as_in_check_mode.call(truth_of, templar, self._task.when, "when") is True
+
+    async def _check(self, templar: Templar, args: ModuleOptions) -> Preview:
+        """Run the action in check mode. Raises what `tolerating_errors` tolerates."""
+        task, row = self._task, traits_of(self._task.resolved_action)
+        found: list[Resource] = []
+        sources: list[str] = []
+
+        async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
+            terms = Terms(is_probe=True, tracks_ids=False)
+            finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
+            found.extend(finding.resources)
+            sources.append(str(sent.args.get("_source", "")))
+            return finding.result
+
+        async def render(function: Callable[..., Any], *arguments: Any) -> Any:
+            return self._assumptions.call(function, *arguments)
+
+        known = {name: value for name, value in args.items() if name not in _OPTIONAL or unknown_in(value) is None}
+        diff = not self._step.private and (task.diff is None or read_boolean(task.diff) is True)
+        call = extra_call(self._probe, templar, known, diff=diff)
+        call = replace(call, remote=intercepted(call.remote, probe))
+        answer, unknown = await run_with_known_content(replace(call, render=render) if row.name == "template" else call)
+        if answer.get("failed") or answer.get("skipped"):
+            return Preview()
+
+        resources = tuple(each for each in found if each.change is not Change.READ)
+        self._item.context.quota_of(self._item.host).keep(cost_of_keeping(resources))
+        diffs = content_diffs(answer.get("diff")) if diff else ()
+        changes = bool(answer.get("changed")) or any(each.changes for each in resources)
+        if not (resources or diffs or row.name):  # the module only says `changed`
+            module = ResourceId("module", str.__str__(task.resolved_action))
+            resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
+        if unknown is not None:
+            return Preview(resources=tuple(map(without_known_content, resources)), diffs=diffs)
+        is_partial = bool(args.keys() - known.keys() - {"backup", "validate"})
+        is_outdated = any(map(self._probe.forecast.expected.disturbs, found)) or any(
+            map(self._probe.journal.forecast(CONTROLLER).writes, filter(None, sources))
+        )
+        if not changes and (is_partial or is_outdated):
+            return Preview(resources=resources)
+        return Preview(add_standard_keys(answer), changes, resources, diffs)
+
+
+def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> bool:
+    """Whether the plan expects a change to something that `task` names or is known to read."""
+    row = traits_of(task.resolved_action)
+    if not row.name:  # what it reads is unknown, so only its arguments can tell
+        return any(forecast.expected.writes(f"{path}/") for path in traits.paths_in(args))
+    if row.text == "command":
+        args = {**args, "paths": _PATH_IN_COMMAND.findall(str(args.get("_raw_params") or args.get("cmd")))}
+    return bool(traits.interfering_task(task, args, forecast.expected))
+
+
+def _restarts(args: ModuleOptions) -> bool:
+    state = args.get("state")
+    return isinstance(state, str) and state in ("restarted", "reloaded")
+
+
+def _reaches_further(task: Task, args: ModuleOptions) -> bool:
+    """Whether a preview of `task` would run third-party code, or ask a server."""
+    row = traits_of(task.resolved_action)
+    names_url = not (row.exact_check or row.whole_file) and "://" in str(args)
+    return row.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION) or row.moving_source or names_url

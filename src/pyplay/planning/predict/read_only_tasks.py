@@ -1,0 +1,105 @@
+"""Decide which tasks a plan may really run, because they only read.
+
+There are three kinds of evidence, and `changed_when: false` alone is none of them:
+
+- the project *declares* the task in the setting `read_only_tasks`;
+- the task has both `changed_when: false` and `check_mode: false`, so that `--check` runs it, too;
+- it has `changed_when: false`, and its command line confirms that (see `read_only_commands`).
+"""
+
+from __future__ import annotations
+
+import difflib
+import re
+from functools import cache
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.planning.predict.read_only_commands import only_reads
+from pyplay.planning.record import traits
+from pyplay.playbook.action_table import traits_of
+from pyplay.tasks.keywords import flag
+from pyplay.templating.unknowns.value import unknown_in
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.config.settings import Settings
+    from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
+    from pyplay.templating.templar import Templar
+
+
+def is_declared(task: Task, settings: Settings) -> bool:
+    """Whether the setting `read_only_tasks` names `task`."""
+    text = settings.read_only_tasks
+    return bool(text) and _can_be_declared(task) and not _declarations(text).keys().isdisjoint(_names_of(task))
+
+
+def is_marked_read_only(task: Task, templar: Templar, settings: Settings) -> bool:
+    """Whether the project or the task's own keywords let a plan run `task`. Raises AuthorError."""
+    if is_declared(task, settings):
+        return not flag(templar, task.check_mode, "check_mode", default=False)
+    if flag(templar, task.check_mode, "check_mode", default=True):
+        return False
+    return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
+
+
+def is_reading_command(task: Task, args: ModuleOptions) -> bool:
+    """Whether `task` is a command that says that it changes nothing, and whose command line confirms that."""
+    return (
+        traits.never_changed(task)
+        and unknown_in(args) is None
+        and only_reads(traits_of(task.resolved_action).name, args)
+    )
+
+
+def suggested_declaration(task: Task) -> str:
+    """Return the line that declares `task`, if it looks like a read: it reports no change, and keeps its result."""
+    if not (_can_be_declared(task) and task.register and traits.never_changed(task)):
+        return ""
+    return " ".join(task.label.split()).replace(" ;", ";").lstrip("#; ")  # these would begin a comment
+
+
+def declaration_warnings(tasks: Iterable[Task], settings: Settings) -> Iterator[Diagnostic]:
+    """Yield a warning for each declaration that has no effect, and seems to mean one of `tasks`.
+
+    One that resembles no task is no mistake: it may belong to another playbook, or to an include that was skipped.
+    """
+    declarations = _declarations(settings.read_only_tasks or "")
+    named = [(name, task) for task in tasks for name in _names_of(task)] if declarations else []
+    possible = {name: task for name, task in named if _can_be_declared(task)}
+    undeclared = [name for name, task in possible.items() if not is_declared(task, settings)]
+    for name, line in declarations.items():
+        if name in possible:
+            continue
+        if name in dict(named):
+            hint = "only a task with a name can be declared, and only a command, uri or a third-party module"
+        elif similar := difflib.get_close_matches(name, undeclared, n=1, cutoff=0.9):
+            hint = f"did you mean '{possible[similar[0]].label}'?"
+        else:
+            continue
+        message = f"'{line}' in the setting read_only_tasks has no effect"
+        yield Diagnostic("read-only-task", message, help=hint, severity=Severity.WARNING)
+
+
+def _can_be_declared(task: Task) -> bool:
+    """Whether a declaration can be true of `task`. Without a name, it would cover every command of the role."""
+    row = traits_of(task.resolved_action)
+    return bool(task.name) and (row.text == "command" or row.name in ("", "uri"))
+
+
+def _names_of(task: Task) -> set[str]:
+    """Return the names that declare `task`. A role of a collection may be named with or without the collection."""
+    short = f"{task.role.name} : {task.name}" if task.role and task.name else task.label
+    return {_normalized(task.label), _normalized(short)}
+
+
+@cache
+def _declarations(text: str) -> dict[str, str]:
+    return {_normalized(line): line.strip() for line in text.splitlines() if line.strip()}
+
+
+def _normalized(name: str) -> str:
+    """Return `name` without the characters that an ini file may not keep."""
+    return re.sub(r"""[\s"';#]""", "", name)

@@ -1,0 +1,65 @@
+"""Leave out of a plan's text the steps that are expected to do nothing, and count them at their cause.
+
+Such a step is *quiet*. It is uncertain only because of an earlier task, usually a command, so that task's entry says
+once how many follow it. The input and the output are steps of the plan's document (see `document`).
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.source.shapes import JsonObject
+
+
+def counted_at_causes(
+    steps: Sequence[JsonObject], is_listed: Callable[[JsonObject], bool]
+) -> tuple[list[JsonObject], int]:
+    """Return the listed steps, with the number of quiet resources that follow from each under the key `rechecked`.
+
+    Also return the number of those that follow from no listed step, but from the task of another host, for example.
+    """
+    listed: list[JsonObject] = []
+    causes: dict[str, int | None] = {}  # by task, the position in `listed` of the entry that stands for it
+    counts: Counter[int | None] = Counter()
+    for step in steps:
+        if is_listed(step):
+            if causes.get(step["task"]) is None and step["verdict"] != "contingent":
+                causes[step["task"]] = len(listed)
+            listed.append(step)
+        elif step.get("quiet"):
+            cause = causes.get(step.get("follows", ""))
+            causes.setdefault(step["task"], cause)  # what follows from a quiet step follows from its cause
+            counts[cause] += _totals_of(step).total()
+    return [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)], counts[None]
+
+
+def is_expected_handler(step: JsonObject) -> bool:
+    """Whether `step` is a restart or other action that is undecided, but that an expected change notifies."""
+    is_action = not (step["harmless"] or step.get("removes") or "preview" in step or step["diff"])
+    return step["handler"] and step["verdict"] == "undecided" and step.get("expected") == "runs" and is_action
+
+
+def shown_totals(document: JsonObject) -> Counter[str]:
+    """Return the totals of `document` as its text shows the steps. The quiet ones count as `rechecked`."""
+    totals = Counter[str](document["totals"])
+    for group in document["groups"]:
+        for step in group["steps"] if group["status"] == "planned" else ():
+            if step.get("quiet") or is_expected_handler(step):
+                for name, count in _totals_of(step).items():
+                    totals[name] -= count * len(group["hosts"])
+                    totals["rechecked" if step.get("quiet") else "actions"] += count * len(group["hosts"])
+    return totals
+
+
+def _totals_of(step: JsonObject) -> Counter[str]:
+    """Return what a quiet or undecided `step` adds to the totals of the document."""
+    if step["harmless"] or step["settled"] or step["verdict"] == "read":
+        return Counter()
+    if step["verdict"] in ("undecided", "action"):
+        return Counter(["undecided" if step["verdict"] == "undecided" else "actions"])
+    changes = [each["change"] for each in step["resources"]] or ["none"]
+    return Counter("may_change" if change == "none" else "unsettled" for change in changes)
