@@ -12,6 +12,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.outcome import skip
 from pyplay.source import inputs
+from pyplay.source.read_log import logged
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
 
@@ -142,7 +143,7 @@ def _filter_by_when(
     chosen: list[str] = []
     for host in hosts:
         try:
-            is_true = batch.renderer.conditions(task.when, host, task)
+            is_true = logged(("meta", task.id, host), batch.renderer.conditions, task.when, host, task)
         except AuthorError as error:
             announce(task, host)
             results.fail(task, host, error)

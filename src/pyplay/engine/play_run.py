@@ -21,6 +21,7 @@ from pyplay.inventory.patterns import select_names
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block
 from pyplay.source import inputs
+from pyplay.source.read_log import logged
 from pyplay.source.reads import is_credential
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -188,10 +189,12 @@ class PlayRun:
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:
         """Return the names of the hosts that the play's pattern matches, in pattern order. Raises InventoryError."""
-        text = comma_joined(renderer.keyword(self.play.hosts, "hosts"))
+        part = "hosts", self.play.id
+        text = comma_joined(logged(part, renderer.keyword, self.play.hosts, "hosts"))
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None
-        return list(select_names(context.inventory, text, limit=context.options.limit, on_warning=warn))
+        select = partial(select_names, limit=context.options.limit, on_warning=warn)
+        return list(logged(part, select, context.inventory, text))
 
     def _prompt(self, renderer: Renderer) -> None:
         """Prompt for the vars_prompt variables that are not set on the command line."""

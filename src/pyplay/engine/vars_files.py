@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.vars_files import choices, places
-from pyplay.source import inputs
+from pyplay.source import inputs, read_log
 from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
@@ -51,7 +51,9 @@ class VarsFiles:
         failed: list[str] = []
         for host in list(hosts) if self.varying else [""]:
             try:
-                self._read(host)
+                part = "vars_files", self._play.id, host
+                read_log.forget(part)
+                read_log.logged(part, self._read, host)
             except AuthorError as error:
                 if not host or self._needs_unknown_value(error) or not self._depend_on_data(host):
                     raise
@@ -74,6 +76,8 @@ class VarsFiles:
     def _read(self, host: str) -> None:
         found = [(choices, self._path(choices, host)) for choices in self._entries]
         self._unread[host] = next((str(choices[0]) for choices, path in found if path is None and choices), "")
+        for names, path in found:
+            read_log.note(read_log.VARS_FILE, " or ".join(map(str, names)), path or "")
         paths = tuple(path for _, path in found if path is not None)
         if self._paths_by_host.get(host, ()) == paths:
             return

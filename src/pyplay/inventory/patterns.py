@@ -12,7 +12,7 @@ from pyplay.diagnostics.errors import InventoryError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.ranges import is_ipv6, split_port
-from pyplay.source import inputs
+from pyplay.source import inputs, read_log
 from pyplay.source.decoding import decode_utf8
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
@@ -144,6 +144,8 @@ def _matching_names(inventory: Inventory, pattern: str | Sequence[str], on_warni
     if cached is None:
         warnings: list[Diagnostic] = []
         cached = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, warnings.append), warnings)
+    for warning in cached[1]:
+        read_log.note(read_log.PATTERN, warning.message)
     if on_warning and inventory.mismatch != "ignore":
         if cached[1] and inventory.mismatch == "error":
             raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in cached[1]])

@@ -32,17 +32,21 @@ def parse_extra_vars(
     warn: Callable[[Diagnostic], object] = lambda _: None,
     *,
     merging: bool = False,
+    files: dict[str, str] | None = None,
 ) -> dict[str, Any]:
     """Return the variables that the `-e` options in `option_values` define.
 
     A later option overrides an earlier one. If `merging` is true, dictionaries are merged instead of replaced. Stray
-    words between assignments cause a warning.
+    words between assignments cause a warning. `files` gets, for each name, the `@FILE` that has set it, or "".
 
     Raises OptionsError for an invalid value, PlaybookError for an invalid file, and AuthorError for a missing file.
     """
     variables = SourceMap()
     for text in option_values:
-        add_vars(variables, _parse(text, vault, warn), merging=merging)
+        values = _parse(text, vault, warn)
+        add_vars(variables, values, merging=merging)
+        if files is not None:
+            files.update(dict.fromkeys(values, text if text.startswith("@") else ""))
     generated = variables.get("playset_parameters")  # a playset's generators chose these names, not the user
     user_variables = {name: value for name, value in variables.items() if not (is_map(generated) and name in generated)}
     for warning in reserved_variables(user_variables):

@@ -7,6 +7,7 @@ replay them.
 from __future__ import annotations
 
 import os
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.config.settings import Settings, load_settings
@@ -27,6 +28,7 @@ from pyplay.source import inputs, limits
 from pyplay.source.booleans import read_boolean
 from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.source.prefixes import short_name
+from pyplay.source.read_log import ReadLog
 from pyplay.source.state import timed_name
 from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.secrets import SecretTexts
@@ -78,7 +80,11 @@ class Project:
         for text in self.vault.masked_passwords():
             self.secrets.add(text)
         merging = self.settings.hash_behaviour == "merge"
-        self.extra_vars = parse_extra_vars(request.extra_vars, self.vault, self.warn, merging=merging)
+        self.reads = ReadLog()  # what the controller evaluates itself, such as the names of imports
+        self.extra_vars_files: dict[str, str] = {}
+        self.extra_vars = parse_extra_vars(
+            request.extra_vars, self.vault, self.warn, merging=merging, files=self.extra_vars_files
+        )
         self.options: RunOptions = run_options(
             request,
             self.settings,
@@ -228,7 +234,8 @@ class Project:
     @cached_property
     def services(self) -> InstalledServices:
         """The services that the loader uses."""
-        return InstalledServices(self.installed, self.warn, self._render_while_parsing)
+        render = partial(self.reads.evaluate, ("imports",), self._render_while_parsing)
+        return InstalledServices(self.installed, self.warn, render)
 
     def _render_while_parsing(self, value: Any, play: Play, task: Task | None) -> Any:
         # A play that is parsed to its end is running, and includes the file that holds `value`.

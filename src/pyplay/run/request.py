@@ -80,6 +80,7 @@ class RunRequest:
     max_prune: int | None = None
     with_data: bool = False
     replace: Sequence[str] = ()
+    only: Sequence[str] = ()
     # set by `planning`: the run makes a plan, and that plan will not be applied
     planning: bool = False
     only_shown: bool = False

@@ -24,7 +24,7 @@ from contextlib import AbstractContextManager, nullcontext
 from stat import S_ISCHR, S_ISDIR, S_ISFIFO, S_ISREG
 from typing import TYPE_CHECKING, Any, BinaryIO, TypeVar
 
-from pyplay.source import limits
+from pyplay.source import limits, read_log
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -185,6 +185,8 @@ variables_read: set[str] = set()
 def getenv(name: str, default: Any) -> Any:
     """Return an environment variable that the playbook asks for, and note that the run depends on it."""
     variables_read.add(str.__str__(name))
+    # An empty variable counts as absent: that is how a missing secret arrives in a CI job.
+    read_log.note(read_log.ENVIRONMENT, name, read_log.PRESENT if _view.environ().get(name) else "")
     return _view.environ().get(name, default)
 
 

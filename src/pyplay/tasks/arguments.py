@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action, takes_free_form
+from pyplay.source.read_log import logged
 from pyplay.source.reads import OPTION_KEYWORDS
 from pyplay.source.shapes import is_map
 from pyplay.source.splitter import parse_kv
@@ -38,7 +39,7 @@ def render_action_name(task: Task, templar: Templar, names: ModuleSearch) -> tup
     - The name must be known at parse time, as `include_tasks` must.
     - A host may have chosen the name, and the action runs on the controller.
     """
-    value, untrusted = resolve_tracking_data(task.action, templar)
+    value, untrusted = logged(("action",), resolve_tracking_data, task.action, templar)
     origin = origin_of(task.action) or task.origin
     if not isinstance(value, str) or not value.strip():
         raise PlaybookError.of("action-name", f"action is not a module name: {value!r}", origin)
@@ -65,13 +66,18 @@ def render_arguments(task: Task, templar: Templar, names: ModuleSearch) -> dict[
     Precedence, highest first: the task's own arguments, a templated mapping, `module_defaults`. `names` resolves the
     module names in `module_defaults`. Raises PlaybookError and templating errors.
     """
-    args: dict[str, Any] = defaults_of(task, templar, task.action, names, task.args)
+    args: dict[str, Any] = logged(
+        ("option", "module_defaults"), defaults_of, task, templar, task.action, names, task.args
+    )
     if _VARIABLE_PARAMS in task.args:
-        args.update(_render_mapping(task.args[_VARIABLE_PARAMS], templar, task))
+        args.update(logged(("option", _VARIABLE_PARAMS), _render_mapping, task.args[_VARIABLE_PARAMS], templar, task))
     sets_variables = traits_of(task.resolved_action).args_are_variables
     for name, raw in task.args.items():
         if name != _VARIABLE_PARAMS:
-            args[name] = render_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
+            if sets_variables:
+                args[name] = logged(("option", name), render_with_trust, name, raw, templar)
+            else:
+                args[name] = logged(("option", name), templar.resolve, raw)
             if templar.environment.secrets.expects_short:
                 templar.environment.secrets.add_short(name, args[name], raw, encrypted=isinstance(raw, VaultText))
     _expand_raw_params(args, task)
@@ -89,7 +95,9 @@ def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     As in ansible-core, `apply` is an argument, so it is evaluated when the include runs. Templating errors propagate.
     """
     raw_apply = task.apply or {}
-    rendered = {keyword: _render_keyword(keyword, raw, templar) for keyword, raw in raw_apply.items()}
+    rendered = {
+        keyword: logged(("apply",), _render_keyword, keyword, raw, templar) for keyword, raw in raw_apply.items()
+    }
     if rendered == raw_apply:
         return None
     pairs = ((name, value if value != raw_apply[name] else raw_apply[name]) for name, value in rendered.items())

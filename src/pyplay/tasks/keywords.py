@@ -13,6 +13,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.fields import READERS, BadValueError
 from pyplay.playbook.keywords import DESTINATION, TASK, Takes, keywords_of
+from pyplay.source.read_log import logged
 from pyplay.source.shapes import is_scope_name
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -121,7 +122,7 @@ def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Fa
     """
     for condition in conditions:
         try:
-            verdict = templar.check(condition)
+            verdict = logged((keyword, str(condition)), templar.check, condition)
         except AuthorError as error:
             raise error.with_prefix(f"{keyword}:") from error
         if not verdict.holds:
@@ -160,7 +161,7 @@ def timeout_of(templar: Templar, task: Task) -> float | None:
 def delegate_of(templar: Templar, task: Task) -> str | None:
     """Return the name of the task's delegate. Raises PlaybookError if the value is not a host name."""
     raw = inherited_if_omitted(templar, task.delegate_to, task.outer.get("delegate_to", ()))
-    value = resolve_keyword(templar, raw, "delegate_to")
+    value = logged(("delegate_to",), resolve_keyword, templar, raw, "delegate_to")
     if raw is None or value is OMIT:  # a template that returns null is an error, as in ansible-core
         return None
     if not isinstance(value, str) or not value.strip() or not is_scope_name(value):

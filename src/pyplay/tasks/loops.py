@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import operator
 from dataclasses import field
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.contract.loop_progress import digest
@@ -14,6 +15,7 @@ from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variabl
 from pyplay.playbook.model import LoopControl
 from pyplay.source import limits
 from pyplay.source.prefixes import short_name
+from pyplay.source.read_log import logged
 from pyplay.source.reads import is_data
 from pyplay.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -99,7 +101,7 @@ def has_loop(task: Task) -> bool:
 def evaluate_loop(task: Task, templar: Templar) -> Loop:
     """Return the loop of `task`. Raises PlaybookError and templating errors."""
     warnings: list[str] = []
-    items_of = _loop_items if task.loop_with is None else _lookup_items
+    items_of = partial(logged, ("loop",), _loop_items if task.loop_with is None else _lookup_items)
     if sets_variables_from_mapping(task):  # such a task must know whether the user wrote the keys of an item
         items, has_read_data = run_tracking_data(lambda watching: items_of(task, watching, warnings), templar)
         if not (has_read_data or is_data(task.loop)):

@@ -123,7 +123,7 @@ class ScopeContext(Context):
         if key in self._containers:  # Jinja asks again in each turn of a loop, and must get the same object
             return self._containers[key]
         value = self.templar.variable(key)
-        if value.__class__ in (LazyMap, LazyList):
+        if issubclass(value.__class__, (LazyMap, LazyList)):
             self._containers[key] = value
         return value
 

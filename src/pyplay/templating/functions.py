@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import jinja2
 
-from pyplay.source import inputs
+from pyplay.source import inputs, read_log
 from pyplay.source.text import Trusted
 from pyplay.templating.lookup_call import call_lookup
 from pyplay.templating.marks import lazy, reads_clock
@@ -40,6 +40,7 @@ def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> A
 @reads_clock
 def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
     """Return the current local or UTC time as a naive datetime, or as a string if the format `fmt` is given."""
+    read_log.note(read_log.STATE, "it reads the clock")
     moment = inputs.answer(("clock", utc), lambda: dt.datetime.now(dt.UTC if utc else None).replace(tzinfo=None))
     return moment.strftime(fmt) if fmt else moment
 

@@ -12,7 +12,7 @@ import fnmatch
 import os
 from contextlib import suppress
 
-from pyplay.source import inputs
+from pyplay.source import inputs, read_log
 from pyplay.source.blocking import require_thread
 
 MAX_NAMES = 500_000
@@ -42,7 +42,9 @@ def matching_files(pattern: str, limit: int = MAX_NAMES) -> list[str]:
             if is_pattern:
                 names = [name for name in fnmatch.filter(names, part) if name[0] != "." or part[0] == "."]
             paths += [os.path.join(directory, name) for name in names]
-    return sorted(filter(inputs.is_file, paths))
+    files = sorted(filter(inputs.is_file, paths))
+    read_log.note(read_log.FILES, pattern, pattern if files else "")
+    return files
 
 
 def _names_in(directory: str) -> list[str]:

@@ -15,6 +15,7 @@ from jinja2.utils import missing
 
 from pyplay.diagnostics.errors import PyplayError, TemplateError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source.read_log import READS
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, may_be_evaluated, origin_of
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating import conditional, errors, lookup_call, text_files
@@ -23,6 +24,7 @@ from pyplay.templating.context import VarsView
 from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
+from pyplay.templating.noted_reads import NOTED_MAPS
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import MAY_HOLD_INTEGERS, check_integers
 from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
@@ -304,6 +306,8 @@ class Templar:
         if kind is SelfReference:
             is_rendering = any(label == name for _, _, label in self.environment.state.stack)
             return missing if is_rendering else self._render_template(raw, name)
+        if name in NOTED_MAPS and READS.get() is not None and isinstance(raw, dict):
+            return NOTED_MAPS[name](self.render, cast("dict[Any, Any]", raw))
         return self.render(raw)
 
     def _warn_if_deprecated(self, name: str, raw: Any) -> None:

@@ -15,6 +15,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import read_log
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
 from pyplay.variables.layers import StaticVars
@@ -46,6 +47,8 @@ class Layer:
         store_layer: The layer of the `Store` that `read` uses. Lookups skip it until something is stored there.
         with_host: True if the layer needs a host. False if it applies only without a host. None if it always applies.
         needs_play: Whether the layer applies only within a play, and therefore not in `hostvars`.
+        source: What `read_log` calls the source of the layer's values. `FILE` stands for the path of their file, in
+            layers whose files may be missing without anything saying so.
     """
 
     name: str
@@ -54,21 +57,23 @@ class Layer:
     store_layer: str = ""
     with_host: bool | None = None
     needs_play: bool = False
+    source: str = read_log.PRESENT
 
 
-def _stored_for_host(name: str, store_layer: str, *, needs_play: bool = False) -> Layer:
+def _stored_for_host(name: str, store_layer: str, source: str = read_log.TASK, *, needs_play: bool = False) -> Layer:
     def read(context: LookupContext, _name: str | None) -> Sequence[Values]:
         return (context.manager.store.layer(store_layer, context.name or ""),)
 
-    return Layer(name, read=read, store_layer=store_layer, with_host=True, needs_play=needs_play)
+    return Layer(name, read=read, store_layer=store_layer, with_host=True, needs_play=needs_play, source=source)
 
 
-def _stored_for_play(name: str, store_layer: str) -> Layer:
+def _stored_for_play(name: str, store_layer: str, source: str = read_log.PRESENT) -> Layer:
     return Layer(
         name,
         read=lambda context, _: (context.manager.store.layer(store_layer, ""),),
         store_layer=store_layer,
         needs_play=True,
+        source=source,
     )
 
 
@@ -110,31 +115,33 @@ def _read_host_magic(context: LookupContext, name: str | None) -> Sequence[Value
 
 SET_FACTS = _stored_for_host("set_fact and register", "set_facts")
 INCLUDE_VARS = _stored_for_host("include_vars", "include_vars")
-FACTS = Layer("facts", read=_read_facts, with_host=True)
-UNEXPECTED_FACTS = Layer("unexpected facts", read=partial(_injected_facts, unexpected=True), with_host=True)
+FACTS = Layer("facts", read=_read_facts, with_host=True, source=read_log.FACT)
+UNEXPECTED_FACTS = Layer(
+    "unexpected facts", read=partial(_injected_facts, unexpected=True), with_host=True, source=read_log.FACT
+)
 """Facts that a third-party module returned, although neither its code nor the task mentions their names.
 
 The host may have made them up, so they have the lowest precedence and cannot override any variable.
 """
 
 PRECEDENCE: tuple[Layer, ...] = (
-    Layer("extra vars", lambda static_vars: (static_vars.extra_vars,)),
+    Layer("extra vars", lambda static_vars: (static_vars.extra_vars,), source=read_log.EXTRA_VARS),
     Layer("include params", StaticVars.include_params),
     Layer("role params", StaticVars.role_params),
     SET_FACTS,
     INCLUDE_VARS,
     Layer("task vars", StaticVars.task_vars),
     Layer("block vars", StaticVars.block_vars),
-    Layer("role vars", StaticVars.role_vars),
-    _stored_for_host("vars_files of the host", "vars_files", needs_play=True),
+    Layer("role vars", StaticVars.role_vars, source=read_log.FILE),
+    _stored_for_host("vars_files of the host", "vars_files", read_log.PRESENT, needs_play=True),
     _stored_for_play("vars_files", "vars_files"),
-    _stored_for_play("vars_prompt", "prompts"),
+    _stored_for_play("vars_prompt", "prompts", read_log.PROMPT),
     Layer("vars_files before the play starts", read=_parsed_vars_files, with_host=False),
     Layer("play vars", StaticVars.play_vars),
     FACTS,
     Layer("magic variables of the host", read=_read_host_magic, with_host=True),
-    Layer("inventory", read=lambda context, _: context.inventory_vars, with_host=True),
-    Layer("role defaults", StaticVars.role_defaults),
+    Layer("inventory", read=lambda context, _: context.inventory_vars, with_host=True, source=read_log.FILE),
+    Layer("role defaults", StaticVars.role_defaults, source=read_log.FILE),
     UNEXPECTED_FACTS,
 )
 """All layers, highest precedence first."""

@@ -10,12 +10,14 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.combining import key_origin, merge
+from pyplay.source.read_log import READS, STATE, note
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
 from pyplay.variables.magic import FALLBACKS, MAGIC, may_be_injected
 from pyplay.variables.precedence import FACTS, UNEXPECTED_FACTS
+from pyplay.variables.sources import note_variable
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -65,6 +67,8 @@ class VariableScope:
 
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
+        if READS.get() is not None:
+            note_variable(self, name, self.layers_with(name))
         magic = MAGIC.get(name)
         if magic is not None:
             value = magic(self)
@@ -145,6 +149,7 @@ class VariableScope:
 
     def names(self) -> Iterator[str]:
         """Yield the names of all variables."""
+        note(STATE, "it reads all variables, which include the host's state")
         for _, values in self._layers(None):
             for name in list(values):  # a layer may grow in another thread
                 if name not in MAGIC:

@@ -18,10 +18,13 @@ if TYPE_CHECKING:
 _PARALLELISM = o.option(
     "--parallelism", type=o.PositiveInt(), metavar="N", help="Maximum concurrent removals; a host makes one at a time."
 )
+_ONLY = o.option(
+    "--only", multiple=True, metavar="KEY", help="Revert only this resource, such as web1:path:/etc/motd; repeatable."
+)
 
 
 @click.command(cls=o.Command)
-@o.shared(STACK, [_PARALLELISM], *REVERT_OPTIONS)
+@o.shared(STACK, [_ONLY, _PARALLELISM], *REVERT_OPTIONS)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Remove the resources that a playbook created, and restore those it changed.

@@ -13,6 +13,7 @@ from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
+from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
@@ -48,6 +49,7 @@ RECORDS: Mapping[str, type] = {
     "basis": Basis,
     "call": Call,
     "change": Change,
+    "checkout": Checkout,
     "claim": Claim,
     "disposition": Disposition,
     "entry": LedgerEntry,

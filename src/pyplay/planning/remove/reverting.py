@@ -30,6 +30,7 @@ from pyplay.planning.remove.notifying import naming_handlers
 from pyplay.planning.remove.ordering import edges_of, in_reverse
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.runs import RunUndo, check_can_be_undone, check_own_run, find_run
+from pyplay.planning.remove.selection import Selection
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
@@ -80,10 +81,11 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
     project, ledger = remover.project, remover.ledger
     check_stack(project, ledger, stack, owner)
     _recover(project, ledger, stack)
+    selection = Selection(ledger, stack, project.request.only)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
-        return claim.stack == stack and remover.covers(claim) and not is_protected
+        return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
 
     scopes = ledger.scopes(stack)
     with _lock_scopes(remover, scopes, stack, "destroy", takes=locks and bool(scopes)) as covered:
@@ -115,7 +117,7 @@ def _nothing_to_destroy(ledger: Ledger, stack: str) -> str:
 def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
     code = _remove(remover, removals, stack, "destroy") if removals else 0
-    if not code:
+    if not code and not remover.project.request.only:
         hosts = {removal.claim.host for removal in removals} & read_pending(remover.ledger, stack).keys()
         write_pending(remover.ledger, stack, {host: {} for host in hosts})
     return code

@@ -25,6 +25,7 @@ from pyplay.templating.compiler.replayed import make_replayable
 from pyplay.templating.guarded import guard
 from pyplay.templating.identity import identified
 from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
+from pyplay.templating.noted_reads import noting_state
 from pyplay.templating.plugin_calls import call_plugin
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
@@ -305,7 +306,7 @@ class CallTable(dict[str, Any]):
         if not view().is_live and not is_builtin_function(function):
             # only plans and applies need it
             function = make_replayable(name, function)
-        function = report_clock_reads(function, self._on_clock_read)
+        function = noting_state(self._kind, name, report_clock_reads(function, self._on_clock_read))
         call = wrap_function(self._kind, name.rpartition(".")[2], function, self._secrets, self._tolerate)
         self[name] = call
         return call

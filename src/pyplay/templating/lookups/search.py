@@ -12,7 +12,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
-from pyplay.source import inputs
+from pyplay.source import inputs, read_log
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -50,10 +50,9 @@ def _with_subdir(root: str, subdir: str) -> Iterator[str]:
 
 def find_file(search_path: Sequence[str], basedir: str, subdir: str, name: str) -> str | None:
     """Return the absolute path of the first file (or directory) `name` that exists, or None if there is none."""
-    for path in candidates(search_path, basedir, subdir, name):
-        if inputs.exists(path):
-            return path
-    return None
+    path = next(filter(inputs.exists, candidates(search_path, basedir, subdir, name)), None)
+    read_log.note(read_log.FILE, name, path or "")
+    return path
 
 
 def find_in_role_tasks(search_path: Sequence[str], basedir: str, name: str) -> str | None:

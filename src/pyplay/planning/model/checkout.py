@@ -1,0 +1,23 @@
+"""The checkout from which a plan or run was made. See `planning.record.git`."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+
+class Checkout(NamedTuple):
+    """A copy of a project. Outside git, only `root` is set.
+
+    Attributes:
+        root: The project's directory. Recorded paths are relative to it, and so are the same in all checkouts.
+        commit: The commit that is checked out.
+        time: When that was committed, in seconds since the epoch.
+        edits: A digest of the names of the files with uncommitted changes, or "" if there are none.
+        place: A digest that tells this checkout from others.
+    """
+
+    root: str = ""
+    commit: str = ""
+    time: int = 0
+    edits: str = ""
+    place: str = ""

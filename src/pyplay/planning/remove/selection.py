@@ -1,0 +1,59 @@
+"""`pyplay destroy --only`, with which the user removes what a prune has kept."""
+
+from __future__ import annotations
+
+import shlex
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Key
+from pyplay.planning.record.editing import matching_entries
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.request import RunRequest
+
+_VALUE_OPTIONS = (
+    "stack", "workspace", "connection", "user", "private_key", "connection_password_file", "become_password_file",
+)  # fmt: skip
+_REPEATED_OPTIONS = ("inventory", "module_path", "vault_id", "vault_password_file")
+_FLAGS = ("ask_pass", "ask_become_pass", "ask_vault_pass", "with_data")
+
+
+class Selection:
+    """The resources of `stack` that have one of these `names`, or all of them if there are no names.
+
+    A name is a whole key, never a pattern, since a file may have a `*` in its name. Raises LedgerError.
+    """
+
+    def __init__(self, ledger: Ledger, stack: str, names: Sequence[str]) -> None:
+        keys = {str(entry.shown): entry.key for entry in matching_entries(ledger, names, stack)} if names else {}
+        for name in names:
+            if name not in keys:
+                hint = "--only takes a whole key, such as web1:path:/etc/motd; `pyplay ledger list` shows them"
+                raise LedgerError.of("no-entry", f"the stack {stack} has no resource '{name}'", help=hint)
+        self._keys = {keys[name] for name in names}
+
+    def has(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether the resource is selected, or came along with one that is, as the files of an archive do."""
+        if not self._keys or entry.key in self._keys:
+            return True
+        return any(Key(entry.key.scope, *name) in self._keys for name in claim.along)
+
+
+def removal_command(request: RunRequest, entry: LedgerEntry) -> str:
+    """Return the command that removes the resource of `entry`, and finds the ledger and hosts as `request` does.
+
+    Of `-e`, only files are repeated, because a value may be a password.
+    """
+    words = ["pyplay", "destroy", *request.playbooks]
+    for name in (*_REPEATED_OPTIONS, *_VALUE_OPTIONS, *_FLAGS):
+        option, given = "--" + name.replace("_", "-"), getattr(request, name)
+        for value in filter(None, given if name in _REPEATED_OPTIONS else [given]):
+            words += [option] if name in _FLAGS else [option, value]
+    for value in request.extra_vars:
+        words += ["-e", value] if value.startswith("@") else []
+    return shlex.join([*words, "--only", str(entry.shown)])
