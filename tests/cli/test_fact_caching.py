@@ -66,3 +66,9 @@ def test_clear_facts_forgets_the_facts_of_the_plays_hosts(cached: CommandLine) -
     assert cached("-i", "hosts", "-c", "local", "clear.yml").code == 0
     done = cached("-i", "hosts", "-c", "local", "look.yml")
     assert '"none/gone/b/none"' in done.out, done.out + done.err
+
+
+def test_a_setup_task_does_not_count_as_gathering(pyplay: CommandLine) -> None:
+    pyplay.write({"ansible.cfg": SETTINGS, "gather.yml": "- {hosts: localhost, gather_subset: [min]}"})
+    assert pyplay.play("- setup: {gather_subset: [min]}").code == 0
+    assert ["Gathering Facts" in pyplay("gather.yml").out for _ in range(2)] == [True, False]

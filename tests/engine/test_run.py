@@ -213,7 +213,7 @@ class TestFacts:
 
     def test_smart_leaves_out_hosts_with_facts(self, stage: Any, playbook: Any) -> None:
         stage.settings = stage.settings.changed(gathering="smart")
-        stage.deltas.known_facts = {"b": {"module_setup": True}}
+        stage.deltas.known_facts = {"b": {"_ansible_facts_gathered": True}, "c": {"module_setup": True}}
         playbook({"tasks": ["x"]})
         assert stage.trace == ["Gathering Facts:ac", "x:abc"]
 

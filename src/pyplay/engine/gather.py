@@ -55,5 +55,8 @@ def wants_facts(play: Play, gathering: str, flag: Callable[[Any], bool]) -> bool
 
 
 def has_gathered_facts(facts: Variables) -> bool:
-    """Whether `facts` show that a host's facts were already gathered. `gathering = smart` skips such hosts."""
-    return "module_setup" in facts or "ansible_module_setup" in facts or "distribution" in facts
+    """Whether a host's facts were already gathered. `gathering = smart` skips such hosts.
+
+    Only the action gather_facts leaves this mark. A `setup` task does not count: it may have asked for a few facts.
+    """
+    return "_ansible_facts_gathered" in facts
