@@ -32,3 +32,25 @@ def test_su_gets_the_options_of_its_system(tmp_path, system, options, shell):
     argv = Su().command(BecomeOptions(method="su", user="app", flags="-m"), ["/bin/echo", "it's $HOME"], "KEY")
     output = subprocess.check_output(argv, env={"PATH": str(tmp_path)}, text=True)
     assert output.splitlines() == [shell, "it's $HOME"]
+
+
+@pytest.mark.parametrize(
+    ("exe", "flags", "adds_shell"),
+    [
+        ("sudo su -", "", False),
+        ("sudo /bin/su --login", "", False),
+        ("su", "--shell=/bin/bash", False),
+        ("su", "-ms/bin/bash", False),
+        ("wrapper -l", "", False),
+        ("sudo -s su", "-m", True),
+    ],
+)
+def test_the_users_choice_of_a_shell_or_login_stands(exe, flags, adds_shell):
+    argv = Su().command(BecomeOptions(method="su", user="app", exe=exe, flags=flags), ["id"], "KEY")
+    assert ("-s /bin/sh" in " ".join(argv)) is adds_shell
+
+
+@pytest.mark.parametrize("word", ["口令", "Pasahitza", "Συνθηματικό", "पासवर्ड", "රහස්පදය", "పాత సంకేతపదము"])
+def test_translated_prompts_are_recognized(word):
+    assert Su().has_prompt(f"{word}: ".encode(), "KEY")
+    assert not Su().has_prompt(word.encode(), "KEY")

@@ -18,8 +18,11 @@ if TYPE_CHECKING:
 # su's translations of "Password". An ASCII or full-width colon follows in the prompt.
 PROMPT_WORDS = (
     "password|passwort|kennwort|mot de passe|contraseña|contrasenya|senha|palavra-passe|parola|wachtwoord|adgangskode|"
-    "lösenord|passord|salasana|hasło|heslo|geslo|lozinka|jelszó|parolă|parolă|şifre|пароль|парола|пароль|лозинка|"
-    "κωδικός|סיסמה|كلمة السر|密码|密碼|パスワード|암호|mật khẩu|sandi|parole|slaptažodis|parool|pasfhocal|pasvorto"
+    "lösenord|passord|salasana|hasło|heslo|geslo|lozinka|jelszó|parolă|şifre|пароль|парола|лозинка|"
+    "κωδικός|סיסמה|كلمة السر|密码|密碼|パスワード|암호|mật khẩu|sandi|parole|slaptažodis|parool|pasfhocal|pasvorto|"
+    "pasahitza|contrasinal|contrasigno|focal faire|iphasiwedi|šifra|şifrə|συνθηματικό|პაროლი|ססמה|口令|"
+    "गुप्तशब्द|शब्दकूट|पासवर्ड|পাসওয়ার্ড|গুপ্তশব্দ|ਪਾਸਵਰਡ|પાસવર્ડ|ପ୍ରବେଶ ସଙ୍କେତ|"
+    "கடவுச்சொல்|సంకేతపదము|ಗುಪ್ತಪದ|അടയാളവാക്ക്|හස්පදය|ཆོག་ཡིག"
 )
 MAX_PROMPT_LENGTH = 80  # in characters; enough for the longest translation, any text after it, and the colon
 PROMPT = late_pattern(rf"(?:{PROMPT_WORDS})[^\n]{{0,40}}[:：]$", re.IGNORECASE)  # noqa: RUF001  # full width on purpose
@@ -30,6 +33,7 @@ FAILURE_MESSAGE = re.compile(
 _CHOOSE_SHELL_OPTION = (
     'case $(uname 2>/dev/null) in *BSD|DragonFly|Darwin|SunOS|AIX) ;; *) set -- -s /bin/sh "$@";; esac; {su} "$@"'
 )
+_SHELL_OR_LOGIN = re.compile(r"-|--login|--shell(=.*)?|-[fmpP]*[ls].*")
 
 
 class Su:
@@ -41,12 +45,12 @@ class Su:
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:  # noqa: ARG002  # su has its own prompt
         """Return su's argv.
 
-        The command is quoted for a POSIX shell, so `-s /bin/sh` is added, unless the flags choose a shell or a login.
+        The command is quoted for a POSIX shell, so `-s /bin/sh` is added, unless the user chose a shell or a login.
         It is left out on systems where `-s` means something else or nothing, which only the host can tell.
         """
         su = f"{options.exe or 'su'} {options.flags or ''}".strip()
         arguments = [options.user, "-c", "exec " + shlex.join(argv)]
-        if {"-s", "--shell", "-", "-l", "--login"} & set(words_of(options.flags or "")):
+        if _chooses_shell(su):
             return with_arguments(su, *arguments)
         return ["/bin/sh", "-c", _CHOOSE_SHELL_OPTION.format(su=su if "=" in su else f"exec {su}"), "sh", *arguments]
 
@@ -65,3 +69,10 @@ class Su:
     def needs_pty(self, output: bytes) -> bool:
         """Whether su complained that it has no terminal, as older versions do."""
         return re.search(rb"(?i)must be run from a terminal|not a tty|standard in must be a tty", output) is not None
+
+
+def _chooses_shell(line: str) -> bool:
+    """Whether su gets an option for a shell or a login. `line` may start with a wrapper, as `sudo su -` does."""
+    words = words_of(line)
+    start = next((index for index, word in enumerate(words) if word.rpartition("/")[2] == "su"), 0)
+    return any(map(_SHELL_OR_LOGIN.fullmatch, words[start:]))
