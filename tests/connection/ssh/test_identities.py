@@ -27,6 +27,7 @@ sign() { for name; do ssh-keygen -q -s ca -I me -n me "$name.pub"; done; }
 new host other_host ca other_ca ok_plain ok_agent ok_sealed ok_bound sealed agent certified only_cert stranger
 ssh-keygen -q -t rsa -b 2048 -N '' -f rsa
 sign sealed agent certified only_cert rsa
+new signed; sign signed; mv signed-cert.pub issued.pub
 new expired; ssh-keygen -q -s ca -I old -n me -V 20200101Z:20200102Z expired.pub
 echo "bound $(cat host.pub)" > bound_hosts
 mv agent-cert.pub apart.pub; mv sealed-cert.pub later; mv rsa-cert.pub rsa-later
@@ -133,6 +134,8 @@ def site(keys, tmp_path):
         pytest.param("IdentityFile {k}/agent.pub\nCertificateFile {k}/apart.pub", "built in", id="CertificateFile"),
         pytest.param("IdentityFile {k}/stranger\nCertificateFile {k}/apart.pub\nIdentitiesOnly no", "built in", id="unnamed agent key"),
         pytest.param("IdentityFile {k}/certified\nCertificateFile {k}/certified-cert.pub", "built in", id="named twice"),
+        pytest.param("IdentityFile {k}/issued.pub\nIdentityFile {k}/signed", "built in", id="certificate, then key"),
+        pytest.param("IdentityFile {k}/signed\nIdentityFile {k}/issued.pub", "built in", id="key, then certificate"),
         pytest.param("IdentityFile {k}/ok_plain\nCertificateFile {k}/certified-cert.pub", "built in", id="another's"),
         pytest.param("IdentityFile {k}/ok_plain\nCertificateFile {k}/missing", "built in", id="missing certificate"),
         pytest.param('IdentityFile {k}/"a b"/it\\\'s#1', "built in", id="quotes and escapes"),

@@ -69,7 +69,9 @@ def read_key_file(name: str, passphrase: str | None) -> KeyFile:
     public = file.key or _public_key(data, path) or (file.certificate and file.certificate.key)
     if public is not None:
         file.public = public.public_data
-        if data and _PRIVATE_MARK not in data:
+        if own_certificate:
+            file.problem = "it is a certificate, which needs its private key in another identity or an agent"
+        elif data and _PRIVATE_MARK not in data:
             file.problem = "it is a public key, and no agent holds its private key"
         elif public.get_algorithm().startswith("sk-") and importlib.util.find_spec("fido2") is None:
             file.key, file.needs_passphrase = None, False

@@ -92,6 +92,9 @@ class KeyStore:
             await self._agents.popitem()[1].close()
 
     async def _offer_configured(self, offer: _Offer, options: ConnectionOptions) -> None:
+        # As in `ssh -i CERTIFICATE -i KEY`, a certificate goes with whichever identity has its private key.
+        files = [self._file(path, options.passphrase) for path in offer.target.identities]
+        offer.certificates.extend(file.certificate for file in files if file.certificate)
         for path in offer.target.identities:
             file = self._file(path, options.passphrase)
             if file.needs_passphrase and not offer.in_agent(file):
@@ -157,7 +160,7 @@ class KeyStore:
 
 @dataclass(frozen=True, slots=True)
 class _Offer:
-    """Collects the `keys` for one host. `certificates` are those of CertificateFile."""
+    """Collects the `keys` for one host. `certificates` are those of CertificateFile and IdentityFile."""
 
     keys: OfferedKeys
     target: SshTarget
