@@ -216,7 +216,13 @@ def test_arguments_are_applied_in_the_order_of_ansibles_command_line(tmp_path: P
         tmp_path, "Host *\n User config\n Port 1\n", user="inventory", port=2,
         ssh_args="-o Port=3", ssh_common_args="-o User=common -p 4", ssh_extra_args="-l extra -o Compression=yes",
     )  # fmt: skip
-    assert (found.user, found.port, found.compression) == ("common", 3, True)
+    assert (found.user, found.port, found.compression) == ("inventory", 3, True)
+
+
+@pytest.mark.parametrize(("source", "checking"), [("ssh_args", "yes"), ("ssh_common_args", "no")])
+def test_only_ssh_args_win_over_host_key_checking(tmp_path: Path, source: str, checking: str) -> None:
+    found = target(tmp_path, "", host_key_checking=False, **{source: "-o StrictHostKeyChecking=yes"})
+    assert found.checking == checking
 
 
 def test_hosts_with_the_same_arguments_keep_their_own_values(tmp_path: Path) -> None:

@@ -4,8 +4,8 @@ As in OpenSSH, the first value given for a keyword wins. The sources are read in
 Ansible builds:
 
 1. `ssh_args`
-2. `ssh_common_args`
-3. the inventory's port, key, user and timeout
+2. `host_key_checking`, and the inventory's port, key, user and timeout
+3. `ssh_common_args`
 4. `ssh_extra_args`
 5. the configuration files
 
@@ -132,7 +132,6 @@ def collect_arguments(options: ConnectionOptions) -> SshArguments:
     """Return the ssh arguments from sources 1 to 4 of the module docstring, in order. Raises SshConfigError."""
     arguments = SshArguments()
     arguments.extend(parse_arguments(options.ssh_args, "ssh_args"))
-    arguments.extend(parse_arguments(options.ssh_common_args, "ssh_common_args"))
     if options.host_key_checking is False:
         arguments.set("StrictHostKeyChecking", "no", "host_key_checking")
     if options.port is not None:
@@ -142,6 +141,7 @@ def collect_arguments(options: ConnectionOptions) -> SshArguments:
     if options.user:
         arguments.set("User", options.user, "ansible_user")
     arguments.set("ConnectTimeout", f"{options.timeout:g}", "timeout")
+    arguments.extend(parse_arguments(options.ssh_common_args, "ssh_common_args"))
     arguments.extend(parse_arguments(options.ssh_extra_args, "ssh_extra_args"))
     return arguments
 

@@ -32,8 +32,7 @@ class Connection(ProgramConnection):
     def _argv_for(self, command: str) -> list[str]:
         option, context = self.__option, self._play_context
         argv = [option("ssh_executable") or "ssh", "-oBatchMode=yes", f"-oConnectTimeout={context.timeout}"]
-        for name in ("ssh_args", "ssh_common_args", "ssh_extra_args"):
-            argv += shlex.split(option(name) or "")
+        argv += shlex.split(option("ssh_args") or "")
         if option("host_key_checking") is False:
             argv.append("-oStrictHostKeyChecking=no")
         values = {
@@ -42,6 +41,8 @@ class Connection(ProgramConnection):
             "-i": option("private_key_file") or context.private_key_file,
         }
         argv += [f"{flag}{value}" for flag, value in values.items() if value]
+        for name in ("ssh_common_args", "ssh_extra_args"):
+            argv += shlex.split(option(name) or "")
         return [*argv, "--", option("host") or self.host, command]
 
     def __option(self, name: str) -> Any:
