@@ -36,11 +36,13 @@ OPTIONS = {
         "marker_end": {"type": "str", "default": "END", "doc": "Replaces {mark} in the closing marker."},
         "insertafter": {
             "type": "str",
-            "doc": "Put a new block after the last match of this regular expression; EOF means at the end.",
+            "doc": "Put a new block after the last line that matches this regular expression; EOF means at the end. "
+            "With (?m), it may span lines, and the first match counts.",
         },
         "insertbefore": {
             "type": "str",
-            "doc": "Put a new block before the last match of this regular expression; BOF means at the start.",
+            "doc": "Put a new block before the last line that matches this regular expression; BOF means at the "
+            "start. With (?m), it may span lines, and the first match counts.",
         },
         "append_newline": {
             "type": "bool",
@@ -105,8 +107,8 @@ def remove_block(lines, begin, end):
     return first, removed
 
 
-def insertion_index(lines, args):
-    """Return the index in `lines` at which to insert a new block."""
+def insertion_index(lines, args, ending):
+    """Return the index in `lines` at which to insert a new block. `ending` is what follows the last line."""
     before, after = args["insertbefore"], args["insertafter"]
     if before == "BOF":
         return 0
@@ -114,18 +116,16 @@ def insertion_index(lines, args):
     if pattern is None or pattern == "EOF":
         return len(lines)
     regex = re.compile(pattern)
-    if re.search(r"\\n|\n|\(\?\w*[sm]\w*\)", pattern):  # the pattern can match across lines
-        whole = "\n".join(lines) + "\n"
-        position = None
-        for position in regex.finditer(whole):  # noqa: B007  # only the last match is needed
-            pass
-        if position is None:
+    if regex.flags & re.MULTILINE:  # as in ansible-core, only (?m) matches across lines, and its first match counts
+        whole = "\n".join(lines) + ending
+        match = regex.search(whole)
+        if match is None:
             return len(lines)
-        at = position.start() if before is not None else position.end()
-        count = whole.count("\n", 0, at)
-        return count if before is not None or whole[at - 1 : at] == "\n" else count + 1
+        if before is not None:
+            return whole.count("\n", 0, match.start())
+        return min(whole.count("\n", 0, match.end()) + 1, len(lines))
     for index in range(len(lines) - 1, -1, -1):
-        if regex.search(lines[index]):
+        if regex.search(lines[index] + (ending if index == len(lines) - 1 else "\n")):
             return index if before is not None else index + 1
     return len(lines)
 
@@ -142,7 +142,7 @@ def edit(lines, args, is_terminated=True):
     at, _ = remove_block(lines, begin, end)
     lines += unterminated
     if at < 0:
-        at = insertion_index(lines, args)
+        at = insertion_index(lines, args, "\n" if is_terminated else "")
     if args["state"] == "absent":
         return at < len(lines)
     block = begin + split_lines(args["block"]) + end if args["block"] else []
@@ -199,16 +199,14 @@ def run(module):
     if lines and not (end_unchanged and before and not before.endswith(newline)):
         text += newline
     after = (before or b"") if lines == old and (is_terminated or end_unchanged) else text
-    msg = "" if before is not None and before == after else _message(before, old, lines)
+    msg = "" if before is not None and before == after else _message(before, args)
     return textfile.finish(module, original, after, msg, {})
 
 
-def _message(before, old, new):
+def _message(before, args):
     if before is None:
-        return "file created"
-    if len(new) < len(old) and not set(new) - set(old):
-        return "block removed"
-    return "block inserted" if len(new) > len(old) and not set(old) - set(new) else "block updated"
+        return phrases.FILE_CREATED
+    return phrases.BLOCK_INSERTED if args["state"] == "present" and args["block"] else phrases.BLOCK_REMOVED
 
 
 if __name__ == "__main__":

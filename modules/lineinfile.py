@@ -162,6 +162,14 @@ def lines_in_reach(lines, line, args):
     return lines if position < 0 else lines[: position + line.count("\n") + (1 if after is None else 2)]
 
 
+def follows_first_match(lines, index, args):
+    """Whether `lines[index]` is where `insertafter` with `firstmatch` would put it. Such a line is left as it is."""
+    after = args["insertafter"]
+    if not args["firstmatch"] or after in (None, "BOF", "EOF") or not index:
+        return False
+    return find_line(lines, compile_pattern(after).search, True)[0] == index - 1
+
+
 def ensure_present(lines, args):
     """Edit `lines` so that the line is present; return the message, or "" if nothing changed."""
     matcher = Matcher(args)
@@ -173,7 +181,7 @@ def ensure_present(lines, args):
             line = match.expand(line)
         if is_exact:
             line = lines[index]  # the exact line exists; only its line ending may be missing
-        if lines[index] == with_newline(line):
+        if lines[index] == with_newline(line) or (is_exact and follows_first_match(lines, index, args)):
             return ""
         if "\n" in line.rstrip("\n") and any(at <= index <= at + line.count("\n") for at in find_all(lines, line)):
             return ""  # the pattern matched inside a multi-line value that is already present
@@ -182,7 +190,8 @@ def ensure_present(lines, args):
     if args["backrefs"]:
         return ""
     found = find_all(lines_in_reach(lines, line, args), line)
-    if found and found[-1] == len(lines) - 1 and not lines[-1].endswith("\n"):
+    lacks_newline = found and found[-1] == len(lines) - 1 and not lines[-1].endswith("\n")
+    if lacks_newline and not follows_first_match(lines, found[-1], args):
         lines[-1] += "\n"
         return "line replaced"
     if found:

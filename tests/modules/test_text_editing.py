@@ -155,3 +155,24 @@ def test_an_error_has_the_name_that_playbooks_look_for(
     result = module(name, **{**options, **places})
     assert result["failed"] is True
     assert words in result["msg"]
+
+
+@pytest.mark.parametrize(
+    ("pattern", "after", "before"),
+    [(r"a\nb", 6, 6), (r"(?s)a.b", 6, 6), (r"a\s", 4, 3), (r"(?m)a\nb", 2, 0), (r"(?m)a\n", 2, 0), (r"(?m)^b$", 2, 1)],
+)
+def test_only_the_multiline_flag_places_a_block_across_lines(module, tmp_path, pattern, after, before):
+    """The positions were observed with ansible-core 2.22."""
+    path = tmp_path / "f"
+    for option, position in (("insertafter", after), ("insertbefore", before)):
+        path.write_text("a\nb\nc\n" * 2)
+        module("blockinfile", path=path, block="x", marker="{mark}", **{option: pattern})
+        assert path.read_text().split().index("BEGIN") == position
+
+
+@pytest.mark.parametrize("regexp", [None, "other"])
+def test_an_unterminated_line_after_the_first_match_is_left_alone(module, tmp_path, regexp):
+    path = tmp_path / "f"
+    path.write_text("a\nb")
+    result = module("lineinfile", path=path, line="b", regexp=regexp, insertafter="a", firstmatch=True)
+    assert (result["changed"], path.read_text()) == (False, "a\nb")

@@ -30,6 +30,10 @@ NO_DIRECTORY = "Destination directory %s does not exist"
 NO_PATH = "Path %s does not exist !"
 NO_DESTINATION = "Destination %s does not exist !"
 IS_DIRECTORY = "Path %s is a directory !"
+FILE_CREATED = "File created"  # this and the next three are compared whole
+BLOCK_INSERTED = "Block inserted"
+BLOCK_REMOVED = "Block removed"
+ATTRIBUTES_CHANGED = "ownership, perms or SE linux context changed"
 
 # unarchive
 NO_HANDLER = 'Failed to find handler for "%s".'

@@ -3,7 +3,7 @@
 import os
 import stat
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, phrases
 
 
 def finish(
@@ -62,7 +62,7 @@ def finish(
     if of_link is not None:
         attributes = files.apply(path, of_link, module.check_mode) or attributes
     if attributes:
-        note = "ownership, permissions or SELinux context changed"
+        note = phrases.ATTRIBUTES_CHANGED
         msg = "%s and %s" % (msg, note) if msg else note
     content = {"before_header": "%s (content)" % path, "after_header": "%s (content)" % path}
     if module.diff:
