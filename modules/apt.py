@@ -268,7 +268,7 @@ def install_arguments(task, specs):
     for spec in specs:
         version, status = installed.get(spec.name, ("", ""))
         is_installed = status == "installed"
-        if is_installed and not latest and spec.accepts(version):
+        if is_installed and not latest and spec.is_settled_by(version):
             continue
         pending.append((spec, version if is_installed else None))
     if not pending:
@@ -470,6 +470,13 @@ def run(module):
         module.warn("nothing to do: set name, deb, upgrade, update_cache, autoremove, clean or autoclean")
     if args["upgrade"] != "no" and (args["name"] or args["deb"]):
         module.fail("parameters are mutually exclusive: upgrade, %s" % ("name" if args["name"] else "deb"))
+    if (args["update_cache"] or args["cache_valid_time"]) and not (
+        args["name"] or args["deb"] or args["upgrade"] != "no"
+    ):  # as in ansible-core, such a task ends after the update
+        for option in ("autoremove", "autoclean"):
+            if args[option]:
+                module.warn("%s has no effect in a task that only updates the cache: give it its own task" % option)
+                args[option] = False
     task = Apt(module)
     cleaned = clean(task) if args["clean"] or args["autoclean"] else {}
     updated = update_cache(task)

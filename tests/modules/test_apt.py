@@ -61,3 +61,22 @@ def test_a_commented_source_is_enabled(load: Any) -> None:
 def test_a_new_source_loses_its_comment(load: Any) -> None:
     changes = load("apt_repository").compute_changes({}, "deb file:/p stable main # mine", "b.list", "present")
     assert changes == {"b.list": ["deb file:/p stable main"]}
+
+
+@pytest.mark.parametrize(("name", "action"), [("demo=1.*", "install demo=1.5"), ("demo=1.0*", ""), ("demo=1.0", "")])
+def test_a_version_pattern_asks_for_its_newest_match(module: RunModule, programs: Path, name: str, action: str) -> None:
+    table = r"     2.0 500\n     1.5 500\n *** 1.0 100\n"
+    program(programs, "apt-cache", rf"printf 'demo:\n  Installed: 1.0\n  Candidate: 2.0\n  Version table:\n{table}'")
+    program(programs, "dpkg-query", r"printf 'demo\tall\t1.0\tinstalled\n'")
+    program(programs, "apt-get", 'printf %s "$*"')
+    program(programs, "apt-mark", "")
+    result = module("apt", name=name)
+    assert (result["changed"], result.get("stdout", "").rpartition("confold ")[2]) == (bool(action), action)
+
+
+@pytest.mark.parametrize("option", ["autoremove", "autoclean"])
+def test_a_task_without_packages_ends_after_the_update(module: RunModule, programs: Path, option: str) -> None:
+    program(programs, "apt-get", f'echo "$*" >> {programs}/calls')
+    result = module("apt", update_cache=True, **{option: True})
+    assert [call.split()[-1] for call in (programs / "calls").read_text().splitlines()] == ["update"]
+    assert f"{option} has no effect" in result["warnings"][0]

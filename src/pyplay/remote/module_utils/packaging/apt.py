@@ -54,6 +54,10 @@ class Spec:
             return compare(version, "ge", self.version)
         return fnmatch.fnmatchcase(version, self.version)
 
+    def is_settled_by(self, version: str) -> bool:
+        """Whether the installed `version` will do, whatever is available. A pattern asks for its newest match."""
+        return self.accepts(version) if self.version_at_least else self.version in (None, version)
+
 
 def compare(one: str, operator: str, other: str) -> bool:
     """Compare versions as dpkg does; `operator` is lt, le, eq, ne, ge or gt."""

@@ -133,7 +133,7 @@ class Packages(Survey):
         target.observe = lambda: Database().package(identity)
         if self.present and spec.version and not spec.version_at_least and not re.search(r"[*?\[]", spec.version):
             target.wanted["version"] = spec.version
-        satisfied = target.before is not None and spec.accepts(target.before["version"])
+        satisfied = target.before is not None and spec.is_settled_by(target.before["version"])
         if (satisfied and not self.latest) if self.present else (target.before is None and not self.args["purge"]):
             target.reads = []
         return target
