@@ -154,11 +154,11 @@ def edit(lines, requested, args):
     return kept + [key.line() for key in missing.values()]
 
 
-def update(module, path, entry, requested, directory):
+def update(module, path, entry, requested, directory, prepare):
     """Edit the file at `path`, and return (changed, text before, text after).
 
     `entry` is the user's passwd entry. `directory` is a file descriptor for the parent of `path`, or None if the parent
-    does not exist.
+    does not exist. `prepare` is called before the file is written.
     """
     args = module.args
     try:
@@ -175,11 +175,10 @@ def update(module, path, entry, requested, directory):
         else files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o600)
     )
     if changed and not module.check_mode:
+        prepare()
         with files.Replacement(path, attributes, False, original, directory) as new:
             new.write(after.encode("utf-8", "surrogateescape"))
             new.commit()
-    elif data is not None and args["state"] == "present":
-        changed = bool(files.apply(os.path.basename(path), attributes, module.check_mode, path, directory)) or changed
     return changed, before, after
 
 
@@ -196,29 +195,29 @@ def open_directory(module, path, create=None):
 
 
 def prepare_directory(module, path, entry):
-    """Create the file's directory if needed, and set its owner and mode. Return whether anything changed."""
-    parent = os.path.dirname(path)
-    attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
-    missing = not os.path.isdir(parent)
-    with open_directory(module, path, None if module.check_mode else attributes) as directory:
-        return missing or directory is None or bool(files.apply(".", attributes, module.check_mode, parent, directory))
+    """With `manage_dir`, create the file's directory if needed, and set its owner and mode."""
+    if entry is not None and module.args["manage_dir"] and module.args["state"] == "present":
+        attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
+        with open_directory(module, path, attributes) as directory:
+            files.apply(".", attributes, False, os.path.dirname(path), directory)
 
 
 def run(module):
-    """Bring the keys into the wanted state."""
+    """Bring the keys into the wanted state. As in Ansible, owners and modes are set only if a key changes."""
     args = module.args
     path, entry = locate_file(module)
     requested = requested_keys(module)
-    manages_directory = entry is not None and args["manage_dir"] and args["state"] == "present"
-    directory_changed = manages_directory and prepare_directory(module, path, entry)
     target = os.path.realpath(path) if args["follow"] else path
     creates = args["state"] == "present" and requested and not module.check_mode
+    if creates and not os.path.isdir(os.path.dirname(path)):
+        prepare_directory(module, path, entry)
     with open_directory(
         module, target, files.WantedAttributes(mode=0o777 & ~files.current_umask()) if creates else None
     ) as directory:
-        edited, before, after = update(module, target, entry, requested, directory)
+        changed, before, after = update(
+            module, target, entry, requested, directory, lambda: prepare_directory(module, path, entry)
+        )
     module.notes["content"] = after
-    changed = edited or directory_changed
     result = dict(args, changed=changed, keyfile=path)
     if args["path"] and os.path.exists(args["path"]):
         result.update(files.describe(args["path"]))

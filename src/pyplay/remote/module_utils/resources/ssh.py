@@ -53,7 +53,8 @@ class AuthorizedKeys(part.PartSurvey):
         shown = (
             "~%s/.ssh/authorized_keys" % args["user"] if real == self.paths.real(default_path, args["follow"]) else real
         )
-        requested = sorted({_fingerprint(key.line()) for key in self.code["requested_keys"](self.module)})
+        parsed = self.code["requested_keys"](self.module)
+        requested = sorted({_fingerprint(key.line()) for key in parsed})
         keys = [self.part(real, fingerprint, shown) for fingerprint in requested]
         if args["exclusive"] and self.present:
             for other in sorted(set(map(_fingerprint, files.Original(real).text().splitlines())) - {None, *requested}):
@@ -67,7 +68,9 @@ class AuthorizedKeys(part.PartSurvey):
         if not args["manage_dir"]:
             return self.with_file(keys, creates=True, makes_parents=True)
         directory = path_target(self.paths, os.path.dirname(real), {"type": "directory"}, implied=True)
-        want_attributes(directory, {"owner": args["user"], "group": files.group_name(entry.pw_gid), "mode": "0700"})
+        lines = files.Original(real).text().splitlines()
+        if self.code["edit"](lines, parsed, args) != lines:
+            want_attributes(directory, {"owner": args["user"], "group": files.group_name(entry.pw_gid), "mode": "0700"})
         keys[0].reads.append(directory.identity)
         return with_parents(self.paths, directory) + self.with_file(keys, creates=True)
 
