@@ -30,7 +30,7 @@ def test_symbolic_modes_are_those_of_chmod(tmp_path: Path, text: str, start: int
 
 @pytest.mark.parametrize("text", ["u=rwX,g=rX", "a-x+X", "g-s", "u=rwx", "=rx"])
 def test_symbolic_modes_of_directories(tmp_path: Path, text: str) -> None:
-    for start in (0o755, 0o2775, 0o700):
+    for start in (0o755, 0o775, 0o700):
         tmp_path.chmod(start)
         subprocess.run(["sh", "-c", f"umask 022; chmod -- {text} {tmp_path}"], check=True, capture_output=True)
         assert format_mode(parse_mode(text, start, directory=True, umask=0o022)) == format_mode(tmp_path.stat().st_mode)
@@ -47,3 +47,11 @@ def test_an_octal_mode_is_taken_as_it_is(value: str | int, mode: int) -> None:
 def test_an_invalid_mode_is_refused(value: object) -> None:
     with pytest.raises(ModeError):
         parse_mode(value, 0o644, directory=False)
+
+
+@pytest.mark.parametrize(
+    ("text", "mode"),
+    [("g=rx", 0o5755), ("u=rwx,g=rx,o=", 0o750), ("=rx", 0o555), ("g-s", 0o5775), ("a-x+X", 0o7775), ("u=rwx", 0o3775)],
+)
+def test_assigning_clears_the_special_bits_of_a_directory_as_in_ansible(text: str, mode: int) -> None:
+    assert parse_mode(text, 0o7775, directory=True, umask=0o022) == mode

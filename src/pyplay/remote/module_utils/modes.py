@@ -23,7 +23,8 @@ def parse_mode(value: object, current: int, directory: bool, umask: object = Non
 
     A string of digits is octal, and a number is used unchanged. Any other string is symbolic, as in chmod(1). If a
     symbolic mode names no user class, as in `+w`, the bits in the umask are left alone. `X` sets the execute bit on
-    directories, and on files that already have an execute bit.
+    directories, and on files that already have an execute bit. As in Ansible, but not in GNU chmod, `=` also clears
+    the set-id bits of a directory.
     """
     if isinstance(value, int) and not isinstance(value, bool):
         mode = value
@@ -75,8 +76,6 @@ def _apply_operator(mode: int, classes: str, operator: str, permissions: str, di
         return mode | bits
     if operator == "-":
         return mode & ~bits
-    if directory and not set("st") & set(permissions):
-        affected &= ~(stat.S_ISUID | stat.S_ISGID)  # like chmod, keep a directory's set-id bits unless they are named
     return (mode & ~affected) | bits
 
 
