@@ -80,15 +80,15 @@ def openrc_services(module):
     services = {}
     if module.find_program("rc-status") is None:
         return services
-    _, out, _ = module.run_command(["rc-status", "-a", "-s", "-r"])
-    level = None
+    _, out, _ = module.run_command(["rc-update", "show", "-v"])
+    rows = (line.partition("|") for line in out.splitlines())
+    levels = {name.strip(): words.split() or None for name, _, words in rows}
+    _, out, _ = module.run_command(["rc-status", "-a", "-s", "-m"])
     for line in out.splitlines():
         match = re.match(r"\s*(\S+)\s+\[\s*(\w+)", line)
         if match:
-            state = {"started": "running"}.get(match.group(2), match.group(2))
-            services[match.group(1)] = {"name": match.group(1), "state": state, "source": "openrc", "runlevel": level}
-        elif line.strip():
-            level = line.split(":")[-1].strip()
+            name, state = match.groups()
+            services[name] = {"name": name, "state": state, "source": "openrc", "runlevels": levels.get(name)}
     return services
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from private_system import in_private_system
+from standins import program
 
 from pyplay.remote.module_utils.module import call
 
@@ -275,3 +276,14 @@ def test_the_runlevel_of_openrc(
     top = host([*present, "etc/runlevels/boot/"], programs)
     assert module("service", name="web", enabled=True, **given)["changed"] is True
     assert lines_of(top) == [f"rc-update add web {level}"]
+
+
+def test_openrc_reports_its_own_states_and_the_runlevels(load: Any, programs: Path) -> None:
+    program(programs, "rc-status", r"printf ' web [  started 00:01:02 (0) ]\n old [  stopped  ]\n'")
+    program(programs, "rc-update", r"printf ' web | boot default\n old |     \n'")
+    facts = load("service_facts")
+    services = call(lambda module: {"services": facts.openrc_services(module)}, facts.OPTIONS, {})["services"]
+    assert services == {
+        "web": {"name": "web", "state": "started", "source": "openrc", "runlevels": ["boot", "default"]},
+        "old": {"name": "old", "state": "stopped", "source": "openrc", "runlevels": None},
+    }
