@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -60,3 +61,20 @@ def test_modules_that_no_role_has_are_reported_with_their_locations(pyplay: Comm
     assert "site.yml:3:21" in done.err
     assert "module 'greed' not found" in done.err
     assert "site.yml:6:7" in done.err
+
+
+def test_a_roles_module_overrides_a_built_in_outside_the_role(pyplay: CommandLine) -> None:
+    play = (
+        "- {hosts: localhost, gather_facts: false, roles: [lender], tasks: [ping: {who: play}, ansible.builtin.ping: ]}"
+    )
+    pyplay.write({"roles/lender/library/ping.py": MODULE, "site.yml": play})
+    done = pyplay("site.yml", "-v")
+    assert re.findall("pong|hello play", done.out) == ["hello play", "pong"], done.out + done.err
+
+
+def test_an_included_role_overrides_a_built_in_from_then_on(pyplay: CommandLine) -> None:
+    pyplay.write({"roles/lender/library/ping.py": MODULE, "roles/lender/tasks/main.yml": "- debug:"})
+    done = pyplay.play(
+        "[{include_role: {name: lender}, when: false}, ping: , include_role: {name: lender}, ping: ]", "-v"
+    )
+    assert re.findall("pong|hello", done.out) == ["pong", "hello"], done.out + done.err

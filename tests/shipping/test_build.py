@@ -68,7 +68,7 @@ def test_the_digest_knows_every_part(tmp_path: Path) -> None:
 # -- names ----------------------------------------------------------------------------------------------------------
 
 
-def test_roles_of_the_run_supply_modules_with_the_lowest_priority(tmp_path: Path) -> None:
+def test_roles_of_the_run_supply_modules_and_override_built_ins(tmp_path: Path) -> None:
     write_module(tmp_path / "lender/library", "lent.py", OURS)
     write_module(tmp_path / "lender/library", "only.py", OURS)
     search = layout(tmp_path)
@@ -77,7 +77,7 @@ def test_roles_of_the_run_supply_modules_with_the_lowest_priority(tmp_path: Path
     search.add_role(str(tmp_path / "lender"))
     for name in ("lent", "ansible.legacy.lent"):
         assert search.find(name).path == tmp_path / "lender/library/lent.py"
-    assert search.find("only").builtin
+    assert (search.find("only").builtin, search.find("ansible.builtin.only").builtin) == (False, True)
     with pytest.raises(PlaybookError, match="not found"):
         search.find("ansible.builtin.lent")
 

@@ -132,14 +132,14 @@ class OptionTables:
     def __init__(self, search: ModuleSearch) -> None:
         self._search = search
         # Keyed by the action's name and the role's path, because a role's `library` can override a module.
-        self._tables: dict[tuple[str, str | None], OptionTable | None] = {}
+        self._tables: dict[tuple[str, str | None, int], OptionTable | None] = {}
         self._by_file: dict[tuple[str, str | None], OptionTable | None] = {}  # by action and the module's file
         self._by_action: dict[str, dict[str, Any] | None] = {}
 
     def of(self, task: Task) -> OptionTable | None:
         """Return the table for the task's arguments, or None if its module has no table that can be read as data."""
         role = None if task.action.startswith(BUILTIN_PREFIX) else task.role
-        key = (task.action, role.path if role else None)
+        key = (task.action, role.path if role else None, self._search.role_count)
         if key not in self._tables:
             self._tables[key] = self._find_table(module_name(task), task, task.role_paths if role else ())
         return self._tables[key]

@@ -6,7 +6,7 @@ calls that code through the `LoaderServices` protocol.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import SHORT_NAMES, traits_of
@@ -21,8 +21,6 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.plugin_services import PluginServices
     from pyplay.playbook.model import Play, Task
-
-T = TypeVar("T")
 
 
 class InstalledServices:
@@ -58,7 +56,8 @@ class InstalledServices:
         self._record_overrides(f"{directory}/action_plugins")
 
     def add_role(self, directory: str) -> None:
-        """Remember a role's directory. It is searched later for modules and lookups that are not found elsewhere."""
+        """Add a role's modules to the search. Its lookups are added later, if one is not found elsewhere."""
+        self._installed.search.add_role(directory)
         self._roles[directory] = None
         self._record_overrides(f"{directory}/action_plugins")
 
@@ -73,7 +72,7 @@ class InstalledServices:
             return True
         roles = task.role_paths
         try:
-            self._search(lambda: self._installed.search.find(name, roles=roles, collections=task.collections))
+            self._installed.search.find(name, roles=roles, collections=task.collections)
         except AuthorError as error:
             return bool(traits_of(name).file) or error.diagnostics[0].help
         return True
@@ -82,7 +81,7 @@ class InstalledServices:
         self, name: str, collections: Sequence[str], roles: Sequence[str]
     ) -> tuple[str, Sequence[Diagnostic]]:
         """Return the full name of a module, and the deprecations found while resolving it. Raises PlaybookError."""
-        module = self._search(lambda: self._installed.search.canonical(name, collections=collections, roles=roles))
+        module = self._installed.search.canonical(name, collections=collections, roles=roles)
         return module.name, module.notices
 
     def is_overridden(self, name: str) -> bool:
@@ -119,15 +118,3 @@ class InstalledServices:
     def known_lookups(self) -> Iterable[str]:
         """Return the names of all lookups."""
         return list(self._installed.lookups)
-
-    def _search(self, search: Callable[[], T]) -> T:
-        """Return the result of `search`. If it fails, add the roles read so far to the search path and try again.
-
-        Raises AuthorError.
-        """
-        try:
-            return search()
-        except AuthorError:
-            for directory in self._roles:
-                self._installed.search.add_role(directory)
-            return search()

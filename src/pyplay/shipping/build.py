@@ -144,7 +144,7 @@ class ModuleBuilder:
         directories = {PYPLAY_UTILS: [remote / "module_utils"], ANSIBLE_UTILS: [remote / "ansible" / "module_utils"]}
         self._library = PartLibrary(directories, search.collections)
         self._libraries: dict[tuple[str, ...], PartLibrary] = {(): self._library}
-        self._module_files: dict[tuple[str, tuple[str, ...], tuple[str, ...]], ModuleFile] = {}
+        self._module_files: dict[tuple[str, tuple[str, ...], tuple[str, ...], int], ModuleFile] = {}
         self._built: dict[ModuleFile, BuiltModule] = {}
         self._extended: dict[tuple[str, tuple[str, ...]], BuiltModule] = {}
 
@@ -158,7 +158,7 @@ class ModuleBuilder:
         `is_carrier` says that the module only carries pyplay's own code to the host, so that it cannot be blocked.
         Raises PlaybookError if there is no such module, if it is blocked, or if the name is only an action plugin.
         """
-        key = (name, tuple(roles), tuple(collections))
+        key = (name, tuple(roles), tuple(collections), self.search.role_count)
         file = self._module_files.get(key)
         if file is None:
             file = self._module_files[key] = self.search.find(name, roles=roles, collections=collections)

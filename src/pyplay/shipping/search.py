@@ -121,12 +121,12 @@ class ModuleSearch:
 
     1. the `collections` passed to `find`;
     2. the `library` directories of the `roles` passed to `find`, then those next to the playbooks;
-    3. `module_path` (-M), the setting `library`, and `~/.ansible/plugins/modules`;
-    4. the built-in modules;
-    5. the `library` directories of the run's other roles;
+    3. the `library` directories of the other roles that the run has loaded so far;
+    4. `module_path` (-M), the setting `library`, and `~/.ansible/plugins/modules`;
+    5. the built-in modules;
     6. the collection to which the module is known to have moved, and then all installed collections.
 
-    `ansible.legacy.X` is looked up in steps 2 to 6, and `ansible.builtin.X` in steps 4 and 6. `ansible.posix.X` is the
+    `ansible.legacy.X` is looked up in steps 2 to 6, and `ansible.builtin.X` in steps 5 and 6. `ansible.posix.X` is the
     built-in module if there is one. Any other qualified name is looked up in its collection, following redirects.
     """
 
@@ -157,6 +157,11 @@ class ModuleSearch:
     def playbook_directories(self) -> Sequence[str]:
         """The directories of the playbooks, in the order in which they are searched."""
         return self._playbook_dirs
+
+    @property
+    def role_count(self) -> int:
+        """How many roles are searched. A cache of results needs it in its key: a new role may override a module."""
+        return len(self._roles)
 
     @cached_property
     def rejected(self) -> RejectList:
@@ -204,8 +209,6 @@ class ModuleSearch:
         for collection in _collections_to_search(collections if name == bare else ()):
             is_core = collection in CORE_COLLECTIONS
             file = self._find_local(name, bare, roles) if is_core else self._in_collection(f"{collection}.{bare}")
-            if file is None and is_core and self._roles:
-                file = self._find_local(name, bare, (*roles, *self._roles))
             if file is not None:
                 return file
         file = None if is_builtin(name) else self._find_in_any_collection(bare)  # a built-in action may have no module
@@ -216,8 +219,6 @@ class ModuleSearch:
     def is_overridden(self, name: str, roles: Sequence[str]) -> bool:
         """Whether a user's `library` has a module that replaces the built-in `name`. No collection is read."""
         file = self._find_local(name, short_name(name), roles)
-        if file is None and self._roles:
-            file = self._find_local(name, short_name(name), (*roles, *self._roles))
         return file is not None and not file.builtin
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> CanonicalName:
@@ -232,7 +233,7 @@ class ModuleSearch:
         """Return the action plugin that runs `task`; None if pyplay runs it, or if its module is unknown."""
         if traits_of(task.resolved_action).name:
             return None
-        key = (task.action, task.role, task.collections, len(self._roles))
+        key = (task.action, task.role, task.collections, self.role_count)
         if key not in self._actions:
             self._actions[key] = self._action_of(task)
         return self._actions[key]
@@ -287,7 +288,7 @@ class ModuleSearch:
     def _find_local(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
         """Return the user's or the built-in module of this name."""
         if not name.startswith(BUILTIN_PREFIX):
-            bases = [*roles, *self._playbook_dirs]
+            bases = dict.fromkeys((*roles, *self._playbook_dirs, *self._roles))
             for folder in [*(os.path.join(base, "library") for base in bases), *self._configured_dirs]:  # noqa: PTH118  # plain text
                 listed = self._list(folder)
                 path = listed.get(bare) or listed.get(f"_{bare}")
