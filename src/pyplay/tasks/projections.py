@@ -6,6 +6,8 @@ For example, `register: {out: _task.result.stdout}` sets the variable `out`. The
 - `loop_result` is the loop's result so far.
 - `polymorphic_result` is the value that a plain `register` would hold at that moment.
 
+After a loop, the expressions also see the loop variables of the last item.
+
 Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
 """
 

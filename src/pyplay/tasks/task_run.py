@@ -116,6 +116,7 @@ class TaskRun:
         loop_state: The state that earlier items have passed on.
         templates: The entries of a `register` mapping.
         outcomes: The outcomes of the items that have ended.
+        last_item_vars: The loop variables of the item that ended last.
     """
 
     def __init__(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> None:
@@ -132,6 +133,7 @@ class TaskRun:
         # by the id of its variables, what each item has sent that has begun and is not reported yet
         self._sent: dict[int, list[CallStatus]] = {}
         self._register: str | None = None
+        self.last_item_vars: Variables = {}
         self._delegate: str | None = None  # the delegate to report if the loop cannot be evaluated
         self._private: bool | None = None  # the value of no_log, once `skipped` has found that `when` is true
 
@@ -266,6 +268,7 @@ class TaskRun:
                     item_outcome, result=_with_item(item_outcome.result, item_vars, loop, self._is_result_key)
                 )
                 self.outcomes.append(ended)
+                self.last_item_vars = item_vars
                 if loop.warnings and not results:  # the loop's warnings are shown with the first item
                     ended.result["warnings"] = [*loop.warnings, *ended.result.get("warnings", ())]
                 label = await self._label(ended, item_vars, item_vars[loop.loop_var], earlier)
@@ -465,7 +468,7 @@ class TaskRun:
         }
         if finished.looped:
             task_value["loop_result"] = outcome.without_internal_keys(result)
-        templar = self.base.with_vars({**self.loop_state.overlay, **self.templates, TASK: task_value})
+        templar = self._item_templar({**self.templates, **self.last_item_vars, TASK: task_value})
         register_vars, errors = await self.context.evaluator.run(project, templar, self.templates)
         if errors:
             result.pop("skipped", None)

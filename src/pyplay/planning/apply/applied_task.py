@@ -153,4 +153,4 @@ class AppliedTask(TaskHooks):
         """Return the variables that the task's `register` mapping derives from `result`."""
         value = {"result": result["results"][-1] if looped else result, "polymorphic_result": result}
         variables = {**self._run.loop_state.overlay, TASK: value | ({"loop_result": result} if looped else {})}
-        return project(self._run.base.with_vars(variables), self._run.templates)[0]
+        return project(self._run.base.with_vars({**variables, **self._run.last_item_vars}), self._run.templates)[0]
