@@ -39,3 +39,29 @@ def test_constructed_sees_groups_sources_and_cached_facts(pyplay) -> None:
     assert pyplay("site.yml").code == 0
     groups = json.loads(pyplay("inventory", "--list").out)
     assert groups.keys() - {"_meta", "all"} == {"web", "live", "in_web", "in_live", "rack_north", "from_inv_a_ini"}
+
+
+def test_the_source_of_an_added_host_is_null_unless_the_task_sets_it(pyplay: CommandLine) -> None:
+    done = pyplay.play("""
+        - add_host: {name: one}
+        - add_host: {name: two, inventory_dir: /mine}
+        - assert:
+            that:
+              - hostvars.one.inventory_dir is none and hostvars.one.inventory_file is none
+              - hostvars.two.inventory_dir == '/mine'
+              - inventory_dir is undefined
+    """)
+    assert done.code == 0, done.out
+
+
+def test_only_the_fileglob_filter_takes_wildcards_in_directories(pyplay: CommandLine) -> None:
+    pyplay.write({"sites/a/x.conf": ""})
+    done = pyplay.play("""
+        - assert:
+            that:
+              - query('fileglob', 'sites/*/*.conf') == []
+              - query('fileglob', 'sites/a/*.conf') | length == 1
+              - ('sites/*/*.conf' | fileglob) == ['sites/a/x.conf']
+    """)
+    assert done.code == 0, done.out
+    assert "has a wildcard" in done.err

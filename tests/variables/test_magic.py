@@ -117,9 +117,7 @@ def test_magic_variables_of_the_host_can_be_overridden(world: Any, name: str) ->
     assert world.render(f"{{{{ {name} }}}}") == "mine"
 
 
-@pytest.mark.parametrize(
-    "name", ["role_name", "role_path", "ansible_limit", "ansible_parent_role_names", "inventory_file"]
-)
+@pytest.mark.parametrize("name", ["role_name", "role_path", "ansible_limit", "ansible_parent_role_names"])
 def test_magic_variables_that_do_not_apply_are_undefined(world: Any, name: str) -> None:
     with pytest.raises(UndefinedError):
         world.render(f"{{{{ {name} }}}}")

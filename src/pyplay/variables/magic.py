@@ -152,8 +152,10 @@ def _group_names(scope: LookupContext) -> Any:
 
 def _host_attribute(attribute: str) -> Getter:
     def value(scope: LookupContext) -> Any:
-        attribute_value = getattr(scope.host, attribute) if scope.host is not None else None
-        return MISSING if attribute_value is None else attribute_value
+        host = scope.host
+        if host is None or host.implicit or (host.source is None and attribute in host.vars):  # add_host may set it
+            return MISSING
+        return getattr(host, attribute)
 
     return value
 

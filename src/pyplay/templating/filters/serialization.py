@@ -111,7 +111,11 @@ def _text_key(key: Any) -> Any:
 
 
 def to_nice_json(value: Any, indent: int | str | None = 4, sort_keys: Any = True, **options: Any) -> str:  # noqa: FBT002
-    """Return a value as JSON in readable form: indented, keys sorted. Takes the options of to_json."""
+    """Return a value as JSON in readable form: indented, keys sorted.
+
+    Takes the options of to_json. As in ansible-core, `separators` has no effect.
+    """
+    options.pop("separators", None)
     return to_json(value, indent=indent, sort_keys=sort_keys, **options)
 
 
@@ -187,7 +191,7 @@ def to_yaml(
     """Return a value as YAML, with the innermost collections in flow style.
 
     `options` are passed to PyYAML's dump: width, canonical, default_style, explicit_start, explicit_end, line_break,
-    encoding, version, tags. Positional arguments are ignored, as in ansible-core.
+    version, tags. `encoding` and positional arguments are ignored, as in ansible-core.
 
     `vault_behavior` says how vaulted values are written. `decrypt` writes the plain text, `redact` writes `<redacted>`,
     and `fail` raises an error. `keep_encrypted` writes inline vault values encrypted, with the tag `!vault`.
@@ -198,16 +202,15 @@ def to_yaml(
             f"unknown option {min(unknown)!r}", help=f"the options are {', '.join(sorted(_YAML_OPTIONS))}"
         )
     require_thread_if_large(value)
-    encoding = options.pop("encoding", None)
+    options.pop("encoding", None)
     dumper = Dumper.for_vaults(vault_behavior)
     try:
-        text = cast("str | bytes", yaml.dump(
+        return cast("str", yaml.dump(
             with_shared_containers(value), Dumper=dumper, indent=indent, sort_keys=bool(sort_keys),
-            default_flow_style=default_flow_style, allow_unicode=True, encoding=encoding, **options,
+            default_flow_style=default_flow_style, allow_unicode=True, **options,
         ))  # fmt: skip
     except (yaml.YAMLError, TypeError) as error:
         raise FilterError(f"{error}") from error
-    return text.decode(encoding) if isinstance(text, bytes) else text
 
 
 _YAML_OPTIONS = frozenset(

@@ -9,6 +9,7 @@ import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
@@ -52,12 +53,18 @@ def unvault(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the files, not directories, that match shell patterns, sorted. A pattern is tried in `files/` first.
 
-    Only the first directory of the search path that has a match is used.
+    Only the first directory of the search path that has a match is used. As in Ansible, only the name of the file may
+    have wildcards.
     """
     warn_unknown(unknown, "fileglob", call)
     paths: list[str] = []
     for term in as_terms(terms):
         pattern = inputs.expanduser(text(term, "fileglob", "a pattern"))
+        if any(wildcard in pattern.rpartition("/")[0] for wildcard in "*?["):
+            message = "lookup 'fileglob' finds nothing if the directory of its pattern has a wildcard"
+            hint = "use the fileglob filter, which takes wildcards anywhere"
+            call.on_warning(Diagnostic("wildcard-directory", message, help=hint, severity=Severity.WARNING))
+            continue
         for directory in search_directories(call.templar.search_path, call.templar.basedir, "files"):
             matches = matching_files(os.path.join(directory, pattern))
             if matches:
