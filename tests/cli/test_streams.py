@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import select
 import subprocess
@@ -185,3 +186,12 @@ def test_both_names_of_standard_output_are_the_same(unbuffered: str) -> None:
     environment = os.environ | {"PYTHONUNBUFFERED": unbuffered}
     run = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, env=environment, check=False)
     assert (run.stdout, run.stderr) == ("a\nb\nc\n", "")
+
+
+@pytest.mark.parametrize("command", ["inventory -i hosts --list", "adhoc -i hosts all -m debug -a var=word"])
+def test_json_is_valid_in_an_ascii_locale(tmp_path: Path, command: str) -> None:
+    (tmp_path / "hosts").write_text("one word=é…😀", "utf-8")
+    environ = {**os.environ, "LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
+    environ |= {"ANSIBLE_STDOUT_CALLBACK": "json", "ANSIBLE_LOAD_CALLBACK_PLUGINS": "1"}
+    output = subprocess.check_output([sys.executable, "-m", "pyplay", *command.split()], cwd=tmp_path, env=environ)
+    assert "'word': 'é…😀'" in str(json.loads(output))

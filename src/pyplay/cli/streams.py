@@ -12,7 +12,8 @@ import sys
 from typing import Any, TextIO
 
 BYTES_OR_ESCAPES = "pyplay-bytes-or-escapes"
-"""The name of our error handler for encoding."""
+JSON_ESCAPES = "pyplay-json-escapes"
+"""The names of our error handlers for encoding."""
 
 
 def open_missing() -> None:
@@ -40,14 +41,23 @@ def open_missing() -> None:
 def _allow_unencodable(stream: object) -> None:
     """Make `stream` accept text that its encoding cannot represent, instead of raising.
 
-    In a locale without UTF-8, such characters are written as backslash escapes. In UTF-8, only lone surrogates are
-    affected. A surrogate that represents an undecodable byte of a file name is written as that byte. Other surrogates
-    can come from a host's JSON, and are written as escapes.
+    In a locale without UTF-8, such characters are written as JSON's escapes, so that JSON output stays valid. In UTF-8,
+    only lone surrogates are affected. A surrogate that represents an undecodable byte of a file name is written as that
+    byte. Other surrogates can come from a host's JSON, and are written as escapes.
     """
     if isinstance(stream, io.TextIOWrapper) and stream.errors in ("strict", "surrogateescape"):
         is_utf8 = codecs.lookup(stream.encoding).name == "utf-8"
         codecs.register_error(BYTES_OR_ESCAPES, _bytes_or_escapes)
-        stream.reconfigure(errors=BYTES_OR_ESCAPES if is_utf8 else "backslashreplace")
+        codecs.register_error(JSON_ESCAPES, _json_escapes)
+        stream.reconfigure(errors=BYTES_OR_ESCAPES if is_utf8 else JSON_ESCAPES)
+
+
+def _json_escapes(error: UnicodeError) -> tuple[str, int]:
+    import json  # noqa: PLC0415  # rarely needed
+
+    if not isinstance(error, UnicodeEncodeError):
+        raise error
+    return json.dumps(error.object[error.start : error.end])[1:-1], error.end
 
 
 def _bytes_or_escapes(error: UnicodeError) -> tuple[str | bytes, int]:
