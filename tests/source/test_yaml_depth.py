@@ -26,7 +26,7 @@ def test_deep_nesting_is_an_error_with_a_hint(text: str) -> None:
         load_text(text, "deep.yml")
     (fault,) = caught.value.diagnostics
     assert fault.code == "nested-too-deep"
-    assert fault.help
+    assert "max_nesting" in fault.help
     assert fault.origin is not None
     assert fault.origin.line
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.source.yaml_fixes import NodeScorer
 
-DEPTH_HINT = "move nested parts into separate variables or files"
+DEPTH_HINT = "no value of max_nesting allows this depth; move nested parts into separate variables or files"
 _CLOSING = {"[": "]", "{": "}"}
 _TEMPLATE_VALUE = late_pattern(r"(?:^\s*(?:-\s+)*|:\s+|-\s+)(\{\{.*)$")
 _QUOTED_START = late_pattern(r"""(?:^\s*-\s+|:\s+)((["']).*)$""")
