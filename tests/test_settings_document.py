@@ -52,7 +52,7 @@ def tables() -> str:
     reasons = "\n".join(f"| {', '.join(names)} | {reason} |" for reason, names in ignored.items())
     return (
         f"\n### For runs\n\n{_table(row for row in rows if row.own and not row.no_effect)}\n"
-        f"\n### For the `url` lookup\n\n{_table(row for row in rows if not row.own and not row.no_effect)}\n"
+        f"\n### For the `url` lookup and network devices\n\n{_table(row for row in rows if not row.own and not row.no_effect)}\n"
         f"\n### For `pyplay install`\n\n{_table(install)}\n"
         f"\n### Without effect\n\n| settings | why |\n|---|---|\n{reasons}\n"
     )

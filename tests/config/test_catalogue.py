@@ -64,7 +64,8 @@ def test_a_setting_has_the_same_names_and_default_as_in_ansible(known: dict[str,
 def test_no_name_is_shared_by_accident() -> None:
     names = [row.ansible_name for row in BASE_SETTINGS]
     assert len(names) == len(set(names))
-    assert all(row.no_effect or row.own or row.name.startswith("lookup_url") for row in all_rows())
+    of_plugins = ("lookup_url", "netconf_ssh_config", "persistent_command_timeout", "persistent_connect_timeout")
+    assert all(row.no_effect or row.own or row.name.startswith(of_plugins) for row in all_rows())
     options = [(option.type, option.plugin, option.name) for option in PLUGIN_OPTIONS]
     assert len(options) == len(set(options))
 

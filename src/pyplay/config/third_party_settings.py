@@ -1,4 +1,4 @@
-"""The *third-party* settings: those that Ansible has but a pyplay run does not use, each with the reason.
+"""The *third-party* settings: those that Ansible has but pyplay's own code does not read, each with the reason.
 
 They exist so that `pyplay config` and the `config` lookup can show them. They are kept out of `config.settings` because
 that table is loaded at every start, while this one is read only on demand.
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 _GALAXY = "only ansible-core's ansible-galaxy uses it"
 _INSTALL = "it affects only `pyplay install`"
-_NETWORK = "only the plugins of network devices use it"
+_NETWORK = ""  # these have an effect: the plugins of network devices read them as their own options
 _FIXED = "pyplay always uses the default"
 _NO_DAEMON = "the sessions of network devices need no helper process"
 _WINDOWS = "Windows hosts are not supported"
