@@ -62,7 +62,6 @@ _ATTRIBUTE_OPTIONS = (
     "setype",
     "seuser",
     "unsafe_writes",
-    "follow",
 )
 
 
@@ -229,12 +228,12 @@ class _TreeCopy:
         return directories, files
 
     def _leaf_results(self, results: list[Result]) -> list[Result]:
-        """Return the results of the directories that have no subdirectories. The root is left out."""
+        """Return the results of the directories that hold no file or directory. The root is left out."""
         names = [entry.relative_path for entry in self._directories]
         return [
             {**result, "dest": result.get("path")}
             for name, result in zip(names, results, strict=True)
-            if name and not any(other.startswith(f"{name}/") for other in names)
+            if name and name not in self._parents and not any(other.startswith(f"{name}/") for other in names)
         ]
 
     def _walk(self) -> None:
@@ -302,7 +301,7 @@ class _TreeCopy:
         args = self._attributes()
         if (mode := self._directory_mode(entry)) is not None:
             args["mode"] = mode
-        if entry.relative_path in self._parents and args.keys() - {"follow", "unsafe_writes"}:
+        if entry.relative_path in self._parents and args.keys() - {"unsafe_writes"}:
             args["_if_new"] = True  # as in ansible-core, which makes such a directory only on the way to a file
         return {**args, "path": self._remote_path(entry), "state": "directory"}
 
