@@ -28,6 +28,20 @@ class CallState(Enum):
 class Stoppable(Protocol):
     """What others may do with a `session.RunnerSession` while it has calls."""
 
+    @property
+    def host(self) -> str:
+        """The name of the Runner's host."""
+        ...
+
+    @property
+    def alive(self) -> bool:
+        """Whether the Runner is alive, as far as is known."""
+        ...
+
+    def patience_left(self) -> float:
+        """Return after how many more seconds of silence the Runner is given up."""
+        ...
+
     def silence(self) -> float:
         """Return for how many seconds the Runner has left a ping unanswered."""
         ...

@@ -210,6 +210,15 @@ class RunnerSession:
         """Whether no call is under way."""
         return not self._calls
 
+    @property
+    def host(self) -> str:
+        """The name of the Runner's host."""
+        return self._host
+
+    def patience_left(self) -> float:
+        """Return after how many more seconds of silence the Runner is given up."""
+        return self._limits.patience - self._silent_beats * self._beat + self._timer.when() - self._loop.time()
+
     def silence(self) -> float:
         """Return for how many seconds the Runner has left a ping unanswered. Regular calls keep the pings going."""
         now = self._loop.time()

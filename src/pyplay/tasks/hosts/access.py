@@ -6,13 +6,13 @@ imported and created on first use, because some runs never contact a host.
 
 from __future__ import annotations
 
-from functools import partial
-from typing import TYPE_CHECKING, Protocol, cast
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
+from pyplay.tasks.hosts.silence import SilenceWatch
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Collection
@@ -61,7 +61,8 @@ class HostAccess:
         self._verbosity, self._transport = verbosity, transport
         self._search, self._settings, self._prompter, self._warn = search, settings, prompter, warn
         self.job_facts: dict[str, FactRule] = {}
-        self.calls = OpenCalls()
+        self._watch = SilenceWatch(warn)
+        self.calls = OpenCalls(self._watch)
         self.before_call: Callable[[], None] = lambda: None
         self.sessions: Sessions | None = None
         self._connections: Connections | None = None
@@ -92,12 +93,30 @@ class HostAccess:
 
             trace = LoginTrace(self._warn, protocol=self._verbosity >= 4)
         connector = (self._transport or Connector)(
-            ask_host_key=host_key_asker(self._prompter),
-            ask_passphrase=passphrase_asker(self._prompter),
+            ask_host_key=self._unwatched(host_key_asker(self._prompter)),
+            ask_passphrase=self._unwatched(passphrase_asker(self._prompter)),
             report=self._warn,
             trace=trace,
         )
-        return Connections(connector, partial(start_runner, share=self._settings.share_process))
+        return Connections(connector, self._start_runner, self._watch)
+
+    async def _start_runner(self, connection: Connection, destination: Destination) -> RunnerClient:
+        from pyplay.shipping.client import START_TIMEOUT  # noqa: PLC0415  # imported on first use
+
+        limit = (destination.become and destination.become.timeout) or START_TIMEOUT
+        with self._watch.waiting(destination.connection.host, limit=limit):
+            return await start_runner(connection, destination, share=self._settings.share_process)
+
+    def _unwatched(self, ask: Callable[..., Awaitable[Any]] | None) -> Callable[..., Awaitable[Any]] | None:
+        """Wrap the prompt `ask`, so that the time that the user takes does not count as a host's silence."""
+        if ask is None:
+            return None
+
+        async def prompt(*question: Any) -> Any:
+            with self._watch.prompting():
+                return await ask(*question)
+
+        return prompt
 
     async def release(self, hosts: Collection[str]) -> None:
         """Close the connections that only `hosts` used."""

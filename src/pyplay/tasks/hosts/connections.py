@@ -18,9 +18,10 @@ from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Protocol, TypeVar, cast
 
 from pyplay.connection.become.start import NotStarted
-from pyplay.connection.ssh.time_limits import SlowLogin
+from pyplay.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.tasks.hosts.login_limiter import LoginLimiter
+from pyplay.tasks.hosts.silence import SilenceWatch
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -54,7 +55,8 @@ StartRunner = Callable[["Connection", "Destination"], Awaitable["RunnerClient"]]
 class Connections:
     """Opens, shares and closes this worker's connections and Runners. `start` starts a Runner."""
 
-    def __init__(self, transport: Transport, start: StartRunner) -> None:
+    def __init__(self, transport: Transport, start: StartRunner, watch: SilenceWatch | None = None) -> None:
+        self._watch = watch or SilenceWatch(lambda _: None)
         self._transport, self._start = transport, start
         self._connections: dict[ConnectionOptions, Connection] = {}
         self._owners: dict[ConnectionOptions, set[str]] = {}
@@ -251,7 +253,8 @@ class Connections:
         existing = await self._existing_connection(options, owner)
         if existing is not None:
             return existing
-        connection = self._connections[options] = await _await_opening(self._transport.open(options), options)
+        with self._watch.waiting(options.host, limit=max(options.timeout, LOGIN_TIMEOUT)):
+            connection = self._connections[options] = await _await_opening(self._transport.open(options), options)
         return connection
 
     async def _run_limited(self, login: Callable[[], Awaitable[T]]) -> T:

@@ -7,7 +7,7 @@ therefore have finished on the host and still be open.
 from __future__ import annotations
 
 import asyncio
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from typing import TYPE_CHECKING, TypeVar
 
 from pyplay.contract.executor import StoppedTask
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Collection, Generator, Sequence
 
     from pyplay.contract.executor import StopState
+    from pyplay.tasks.hosts.silence import SilenceWatch
 
 T = TypeVar("T")
 TaskKey = tuple[str, int]  # host and task id
@@ -28,9 +29,10 @@ STOP_SECONDS = 3.0
 
 
 class OpenCalls:
-    """The open calls of one worker."""
+    """The open calls of one worker. `watch` is told of each."""
 
-    def __init__(self) -> None:
+    def __init__(self, watch: SilenceWatch | None = None) -> None:
+        self._watch = watch
         self._open: dict[int, tuple[TaskKey, CallStatus]] = {}  # by the id of the status
         self._jobs: dict[str, int] = {}  # the last task that started an async job on each host
         self._detached = self._interrupted = False
@@ -46,7 +48,8 @@ class OpenCalls:
             raise asyncio.CancelledError
         self._open[id(status)] = (host, task_id), status
         try:
-            yield
+            with self._watch.waiting(host, status) if self._watch else nullcontext():
+                yield
         finally:
             del self._open[id(status)]
 
