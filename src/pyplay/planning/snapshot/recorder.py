@@ -34,6 +34,7 @@ from pyplay.planning.snapshot.view import SnapshotView
 from pyplay.source import inputs, paths
 from pyplay.source.inputs import PASSWORD
 from pyplay.startup.dataclass import replace
+from pyplay.templating.unknowns.present import has_assumed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
@@ -90,6 +91,8 @@ class Recorder(SnapshotView):
         return value
 
     def _answered(self, key: str, value: Any) -> None:
+        if has_assumed():  # the answer may rest on a variable that has another value in the apply
+            return
         # Unknown values and plugins' own objects cannot be stored. The apply computes them again.
         with suppress(TypeError):
             self._add(key, encode(value))

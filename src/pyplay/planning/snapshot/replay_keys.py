@@ -19,9 +19,12 @@ import hashlib
 import json
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
+
+from jinja2 import Undefined
 
 from pyplay.source.blocking import undo_if_aborted
+from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -30,17 +33,22 @@ if TYPE_CHECKING:
     from pyplay.templating.rendering import RenderState
 
 
-def _type_name(value: object) -> str:
-    return type(value).__name__
+def _described(value: object) -> object:
+    """Return what stands in a key for an argument that JSON cannot hold, so that another value gets another key."""
+    if isinstance(value, (set, frozenset)):
+        return sorted(map(_dumps, cast("set[object]", value)))
+    # A date or an IP address has a text of its own. The default text has a memory address, which differs in the apply.
+    has_text = type(value).__str__ is not object.__str__ and not isinstance(value, (Placeholder, Undefined))
+    return str(value) if has_text else type(value).__name__
 
 
-_dumps = json.JSONEncoder(default=_type_name, skipkeys=True).encode
+_dumps = json.JSONEncoder(default=_described, skipkeys=True).encode
 
 
 class ReplayKey:
     """One attempt at the task or item that `name` identifies. `state` tracks the templates being rendered.
 
-    An replay key is also a context manager. `with replay key:` is a faster form of `with during(replay key):`, but
+    A replay key is also a context manager. `with key:` is a faster form of `with during(key):`, but
     cannot be nested for the same replay key.
     """
 
@@ -67,7 +75,7 @@ class ReplayKey:
 
 
 class Rehearsal(ReplayKey):
-    """An replay key that is only tried out. A question without a recorded answer raises UnrecordedQuestion."""
+    """A replay key that is only tried out. A question without a recorded answer raises UnrecordedQuestion."""
 
     __slots__ = ()
 

@@ -34,6 +34,7 @@ from pyplay.planning.snapshot.replay_keys import (
 )
 from pyplay.shipping.search import builtin_directory
 from pyplay.source import inputs
+from pyplay.templating.compiler.replayed import PLUGIN_CALL
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -169,7 +170,8 @@ class SnapshotView(inputs.InputView, ABC):
         except (UndefinedError, ValueError):  # a plugin's argument with an undefined member, or a cycle
             return ask()
         if key not in self.records:
-            if varies and isinstance(replay_key, Rehearsal):
+            # A rehearsal calls a filter with new arguments, or it could not tell what follows from a changed read.
+            if varies and isinstance(replay_key, Rehearsal) and question[0] != PLUGIN_CALL:
                 raise UnrecordedQuestion
             with during(NESTED):
                 value = ask()

@@ -75,3 +75,9 @@ def assume(present: Present) -> bool:
         return False
     assumptions.is_used = True
     return True
+
+
+def has_assumed() -> bool:
+    """Whether the caller runs in a preview that has read a present value."""
+    assumptions = _ASSUMPTIONS.get()
+    return assumptions is not None and assumptions.is_used
