@@ -1,1 +1,11 @@
-"""Carry out a plan, and stop wherever a host no longer matches it. Start reading at `applying`."""
+"""Carry out a plan, and decide for each host whether it still matches. Start reading at `applying`.
+
+An apply runs the playbooks again, from the inputs that the plan saved, and compares what it finds with the plan:
+
+1. before a host's first task, every resource that the plan saw (`first_check`);
+2. before each task, whatever follows from a read that now has another result (`deviations`);
+3. at each module call, its arguments and the state of its resources (`applied_item`).
+
+Each check comes before the change that it guards, and a difference stops the host. What the plan could not know runs as
+in a plain run, and the summary names it (`surprises`, `unplanned`).
+"""

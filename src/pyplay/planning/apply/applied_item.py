@@ -25,7 +25,7 @@ from pyplay.planning.apply.observations import inventory_of, is_forced, may_writ
 from pyplay.planning.apply.rereads import ReadTrail, Reread, explanation, reread_of, source_of
 from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
-from pyplay.planning.model.steps import Call, HostStatus, Step, Verdict
+from pyplay.planning.model.steps import Call, Expectation, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
 from pyplay.planning.record import announcing, traits
 from pyplay.planning.record.claiming import may_manage
@@ -35,6 +35,7 @@ from pyplay.planning.record.protocol import observing_call
 from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
 from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.call_status import CallState
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.item_run import HaltError, ItemOutcome
 from pyplay.tasks.lookahead.guard import is_ahead, refuse_ahead
@@ -122,6 +123,7 @@ class AppliedItem:
         self._planned_step: Step | None = None
         self._settled = True
         self._attempted = False
+        self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
         self._confirmed: bool | None = None  # whether the ledger has the step; None until a call has gone as planned
         self._halt: HaltError | None = None
 
@@ -130,7 +132,7 @@ class AppliedItem:
         parts = ItemParts(
             around_attempts=(self._compare_result,),
             action_options=self._recorder.note_options,
-            around_action=(self._mark_renewed, self._act) if self._rules else (self._act,),
+            around_action=(self._mark_renewed, self._act) if self._rules else (self._note_effect, self._act),
             around_call=(self._call,),
             find_unchanged=find_unchanged,
         )
@@ -142,7 +144,7 @@ class AppliedItem:
     def _steps(self) -> tuple[Step, ...]:
         # The ledger has already recorded this step, so a minimal step is enough.
         if self._confirmed and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
-            return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine),)
+            return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
         steps, planned = self._recorder.steps(), self._planned_step
         if planned is not None and planned.harmless and traits.is_temporary_step(planned):
             # A temporary file is neither counted nor recorded in the ledger.
@@ -150,7 +152,29 @@ class AppliedItem:
                 step if step.verdict is Verdict.FAILURE else replace(step, verdict=Verdict.NONE, calls=())
                 for step in steps
             )
-        return steps
+        return steps if self._may_have_acted else tuple(replace(step, inert=True) for step in steps)
+
+    async def _note_effect(self, proceed: RunAction, call: ActionCall) -> Result:
+        """Run the action, and note whether it may have changed something. If nothing has, the plan is not used up."""
+        answer = None
+        try:
+            answer = await proceed(call)
+        finally:
+            self._may_have_acted |= not self._is_inert(answer)
+        return answer
+
+    def _is_inert(self, answer: Result | None) -> bool:
+        """Whether there is evidence that the last attempt has changed nothing. `answer` is None if it has raised."""
+        item, step = self._item, self._reference
+        row = traits_of(item.task.resolved_action)
+        if step and (step.verdict is Verdict.READ or (step.harmless and step.expected is Expectation.UNCHANGED)):
+            return True  # the plan itself was allowed to run it
+        if row.writes_here or item.context.names.action_plugin(item.task) is not None:
+            return False  # it can act without a call to the host
+        if all(status.state is CallState.NOT_STARTED for status in item.sent):
+            return True  # as after a wrong password for the vault, the login or become
+        tells_of_changes = row.may_manage and row.name not in ("", "uri")
+        return tells_of_changes and answer is not None and not (answer.get("changed") or answer.get("failed"))
 
     async def _compare_result(self, proceed: RunAttempts, attempts: int) -> Result:
         """Run the attempts. If their result differs from the plan's, keep its versions for the task."""

@@ -15,6 +15,7 @@ from pyplay.engine.context import Observer
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.first_check import FirstCheck
 from pyplay.planning.apply.rereads import ReadTrail, explanation, flipped, source_of
+from pyplay.planning.apply.surprises import unshown_changes
 from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
@@ -72,14 +73,15 @@ class ReplacementProgress:
 class Applier(Observer):
     """Observes the apply of `plan`.
 
-    `contradicted` maps each host that no longer matched the plan to the result that stopped it. `has_acted` stays
-    false for as long as it is certain that no task has changed anything. `store` holds the run's variables, and
-    `answers` what its `vars_prompt` got, by the play's address and the variable.
+    `contradicted` maps each host that no longer matched the plan to the result that stopped it. `surprises` holds, by
+    host, a line for each change that the plan did not show. `store` holds the run's variables, and `answers` what its
+    `vars_prompt` got, by the play's address and the variable.
     """
 
     def __init__(self, plan: Plan, store: Store, *, no_refresh: bool = False) -> None:
         self.plan, self._store = plan, store
-        self.has_acted = False
+        self._has_acted = False
+        self.surprises: defaultdict[str, list[str]] = defaultdict(list)
         self.answers: dict[tuple[str, str], object] = {}
         self._first_check = FirstCheck(plan, no_refresh=no_refresh)
         self._approvals = Approvals(plan)
@@ -93,10 +95,16 @@ class Applier(Observer):
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
         self._unanswered: set[tuple[str, str]] = set()  # by host and address, the tasks whose outcome is unknown
 
+    @property
+    def may_have_acted(self) -> bool:
+        """Whether any task may have changed something so far. One whose answer is missing may have."""
+        return self._has_acted or bool(self._unanswered)
+
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
         del iterator
-        self._unanswered.update((host, task.address) for work in rounds for host in work.hosts)
+        if not _only_reads(task):
+            self._unanswered.update((host, task.address) for work in rounds for host in work.hosts)
         return self._first_check.rounds(task, rounds) or self.unplanned.rounds(task, rounds)
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
@@ -149,13 +157,14 @@ class Applier(Observer):
             self._unanswered.discard((result.host, task.address))
         self.unplanned.result_received(task, result)
         if not _only_reads(task):
-            self.has_acted |= _may_have_acted(task, result)
+            self._has_acted |= _may_have_acted(task, result)
             self._first_check.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
             self.contradicted[result.host] = result
         if self.replacing is not None:
             self.replacing.result_received(task, result)
+        self._note_surprises(task, result)
         has_failed_trigger = any(_is_failed_trigger(task, step) for step in steps_of(result))
         for step in steps_of(result):
             # The old resource is removed later, if at all, so count only the change to the new resource.
@@ -177,6 +186,16 @@ class Applier(Observer):
             if has_failed_trigger:  # the trigger has run, and so has the task if it made its change
                 ran = ran or _is_failed_trigger(task, step) or any(each.changes for each in step.resources)
             self._done[result.host][stable_address(step.address)] += ran
+
+    def _note_surprises(self, task: Task, result: TaskResult) -> None:
+        steps = steps_of(result)
+        if result.check_mode or any(step.open_ended for step in steps):  # `unplanned` names the latter
+            return
+        for step in steps:
+            if _has_acted(task, result, step) or any(each.changes for each in step.resources):
+                planned = self._approvals.own_steps(result.host, step.address, step.item)
+                name = task.titled(result.name) if result.name and step.address == task.address else step.name
+                self.surprises[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 
     def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
         """Whether another host has already reported this change in the same task.
@@ -261,6 +280,8 @@ def _only_reads(task: Task) -> bool:
 
 
 def _may_have_acted(task: Task, result: TaskResult) -> bool:
+    if not result.in_doubt and all(step.inert for step in steps_of(result)):
+        return False
     if result.halts:
         return any(
             step.replacement or step.verdict is Verdict.ACTION or any(call.changed for call in step.calls)

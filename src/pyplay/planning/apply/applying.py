@@ -11,6 +11,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.contract.exit_codes import INTERRUPTED
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.documents import RUN, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Transaction
@@ -95,7 +96,12 @@ def apply_plan(
             console.write_note("The ledger has stopped the apply. A task that was running may have finished since.\n")
             _write_summary(project, console, applier, error.exit_code)
             raise
-        if recording is not None and code != INTERRUPTED and not applier.has_acted and (code or not plan.has_work):
+        except AuthorError:  # such as a `vars_files` that a wrong vault password cannot open
+            if recording is not None and not applier.may_have_acted:
+                recording.release_plan()
+            raise
+        # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
+        if recording is not None and not applier.may_have_acted and (code or not plan.has_work):
             recording.release_plan()
         if recording is not None and recording.recorder.changed:
             console.write_note(f"Recorded as run {recording.run}.\n")
@@ -138,12 +144,24 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
                 yield f"Not applied on {host}: {_format_task_names(steps)}"
     for host, names in applier.unplanned.changes.items():
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
+    yield from _surprise_lines(applier)
     counts = {verb: sum(applier.changes[change] for change in changes) for verb, changes in _CHANGES_BY_VERB.items()}
     replaced = sum(count for host, count in applier.successors.items() if not applier.keeps_old_resources(host, code))
     counts |= {"created": max(0, counts["created"] - replaced), "replaced": counts["replaced"] + replaced}
     failed = f" ({applier.failed_actions} failed)" if applier.failed_actions else ""
     changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count)
     yield f"Applied{'' if is_complete else ' apart from that'}: {with_actions(changes, applier.actions)}{failed}."
+
+
+def _surprise_lines(applier: Applier) -> Iterator[str]:
+    """Yield the changes that the plan did not show. Hosts with the same ones are named together."""
+    hosts_by_lines: dict[tuple[str, ...], list[str]] = {}
+    for host, lines in sorted(applier.surprises.items()):
+        if lines:
+            hosts_by_lines.setdefault(tuple(dict.fromkeys(lines)), []).append(host)
+    for lines, hosts in hosts_by_lines.items():
+        yield f"Changed on {', '.join(hosts)}, but not shown as a change in the plan:"
+        yield from (f"  {line}" for line in lines)
 
 
 def _format_task_names(steps: Sequence[Step]) -> str:

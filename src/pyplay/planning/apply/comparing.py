@@ -77,7 +77,7 @@ class ComparisonRun:
         """Return None: a comparison is never skipped."""
 
     async def run(self) -> TaskResult:
-        """Return the differences, or the result that stops the host for those that were found earlier."""
+        """If an earlier round found mismatches, stop the host. Otherwise compare it with the plan."""
         if self._work.found:
             return replace(await self._run.finish(halting_result(self._work.found)), halts=True)
         for remote, observations in await self._groups():
@@ -147,22 +147,26 @@ class ComparisonRun:
         route = step.route or ({"ansible_connection": "local"} if machine == CONTROLLER else {})
         return DirectAccess(self._context, task, self._host, target).probing(route, environment)
 
-    def _is_planned_machine(self, machine: str, seen: JsonObject) -> bool:
+    def _is_planned_machine(self, machine: str, machine_identity: JsonObject) -> bool:
         """Whether a connection went where the plan's did. It may not, if a task has yet to set `ansible_host`."""
         basis = self._terms.plan.ledger
         planned = basis.machines.get(machine) if basis else None
-        return not planned or (planned.get("binding") != MIXED and is_reached(planned, seen))
+        return not planned or (planned.get("binding") != MIXED and is_reached(planned, machine_identity))
 
     async def _compare(self, remote: TaskRemote, observations: Sequence[Observation]) -> None:
-        found, seen = await self._read_by_name(remote, [each for each in observations if not each.resource.endpoint])
-        if not self._is_planned_machine(machine := observations[0].step.scope or self._host, seen):
+        found, machine_identity = await self._read_by_name(
+            remote, [each for each in observations if not each.resource.endpoint]
+        )
+        if not self._is_planned_machine(machine := observations[0].step.scope or self._host, machine_identity):
             self._unprobed.add(machine)
             return
         probes: dict[int, Mapping[ResourceId, Resource]] = {}
         strict = self._terms.strict
         for each in observations:
             key = each.resource.id
-            if each.step.probes and each.call.binding != seen.get("binding"):  # a task has yet to set the address
+            if each.step.probes and each.call.binding != machine_identity.get(
+                "binding"
+            ):  # a task has yet to set the address
                 continue
             if key in found and not each.resource.endpoint:
                 differences = each.differences_from(found[key], strict=strict)
@@ -176,12 +180,12 @@ class ComparisonRun:
             if differences and (machine, key) not in self._mismatches:
                 self._mismatches[machine, key] = await self._mismatch(remote, each, differences)
 
-    async def _mismatch(self, remote: TaskRemote, seen: Observation, lines: list[str]) -> Mismatch:
-        step = seen.step
+    async def _mismatch(self, remote: TaskRemote, observation: Observation, lines: list[str]) -> Mismatch:
+        step = observation.step
         if step.private:
             lines = [f"a resource of '{step.name}' differs {HIDDEN}"]
         elif len(self._mismatches) < _MAX_DIFFS:
-            lines = lines + await self._edited_lines(remote, seen)
+            lines = lines + await self._edited_lines(remote, observation)
         if step.scope not in ("", CONTROLLER):
             lines = [f"on {step.scope}, {lines[0]}", *lines[1:]]
         return Mismatch(tuple(lines), step.address if step.once and step.scope else "")
@@ -190,35 +194,37 @@ class ComparisonRun:
         self, remote: TaskRemote, observations: Sequence[Observation]
     ) -> tuple[dict[ResourceId, Resource], Mapping[str, Any]]:
         """Return those of the resources that can be read by name, and the identity of the machine that answered."""
-        wishes: defaultdict[ResourceId, dict[str, Any]] = defaultdict(lambda: {"content": False})
+        read_requests: defaultdict[ResourceId, dict[str, Any]] = defaultdict(lambda: {"content": False})
         for each in observations:
-            wish = wishes[each.resource.id]
-            wish["content"] |= "content" in (each.state or ())
+            request = read_requests[each.resource.id]
+            request["content"] |= "content" in (each.state or ())
             if inventory := inventory_of(each.resource, self._terms.planned_at):
-                wish["inventory"] = inventory
-        keys, found = list(wishes), dict["ResourceId", "Resource"]()
-        seen: JsonObject = {}
+                request["inventory"] = inventory
+        keys, found = list(read_requests), dict["ResourceId", "Resource"]()
+        machine_identity: JsonObject = {}
         for start in range(0, len(keys), _MAX_PER_CALL):
             finding = await examine(
-                remote, *observing_call(keys[start : start + _MAX_PER_CALL], wishes), Terms(identify=True)
+                remote, *observing_call(keys[start : start + _MAX_PER_CALL], read_requests), Terms(identify=True)
             )
             found.update((resource.id, resource) for resource in finding.resources)
-            seen = finding.machine
-        return found, seen
+            machine_identity = finding.machine
+        return found, machine_identity
 
-    async def _probe_again(self, seen: Observation) -> Mapping[ResourceId, Resource]:
+    async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""
-        args = dict(seen.call.args)
-        environment = (args.pop(ENVIRONMENT),) if ENVIRONMENT in args else self._task_of(seen.step).environment
+        args = dict(observation.call.args)
+        environment = (args.pop(ENVIRONMENT),) if ENVIRONMENT in args else self._task_of(observation.step).environment
         with suppress(AuthorError, BecomeError):
-            finding = await examine(self._remote_of(seen.step, environment), seen.call.module, args, Terms())
+            finding = await examine(
+                self._remote_of(observation.step, environment), observation.call.module, args, Terms()
+            )
             if not finding.result.get("failed"):
                 return {resource.id: resource for resource in reversed(finding.resources)}
         return {}
 
-    async def _edited_lines(self, remote: TaskRemote, seen: Observation) -> list[str]:
+    async def _edited_lines(self, remote: TaskRemote, observation: Observation) -> list[str]:
         """Return a diff that shows how a file has changed, if the plan has the file's text."""
-        step, resource = seen.step, seen.resource
+        step, resource = observation.step, observation.resource
         content = None if resource.changes else (step.arguments or {}).get("content")
         task = self._task_of(step)
         has_text = step.diffs or (isinstance(content, str) and (task.address, task.diff) == (step.address, None))

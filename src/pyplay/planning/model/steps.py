@@ -99,6 +99,7 @@ class Step:
         replacement: The old resources that the step replaces.
         tainted: The step changed its resources and then failed, so they may be broken.
         cut_off: One of the calls got no response, so it is unknown how far it got.
+        inert: In an apply, the step has certainly changed nothing, whatever its task reports.
         detached: The step leaves a job running in the background.
         route: The variables that decide which user runs the step, such as `ansible_become_user`.
         secret: `route`, `address` or `name` contains a secret.
@@ -142,6 +143,7 @@ class Step:
     replacement: Replacement | None = None
     tainted: bool = False
     cut_off: bool = False
+    inert: bool = False
     detached: bool = False
     route: JsonObject = field(default_factory=dict[str, Any])
     secret: bool = False

@@ -1,0 +1,45 @@
+"""Find what an apply changes although its plan did not show that as a change.
+
+Such a change is allowed: the plan has said that the step is undecided, or is checked again. But nobody has read it, so
+the apply's summary names it.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.steps import Expectation, Verdict
+from pyplay.planning.render.document import HIDDEN
+from pyplay.source.prefixes import short_name
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from pyplay.planning.model.steps import Step
+
+_SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
+
+
+def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
+    """Yield a plan's line, such as `~ path /etc/motd`, for each change of `done` that none of `planned` has shown."""
+    if any(step.replacement and step.replacement.sure for step in planned):
+        return
+    announced = [step for step in planned if not step.is_expected_idle]
+    if any(step.verdict is Verdict.ACTION for step in announced):  # "it runs" covers whatever it does
+        return
+    changed = [each for each in done.resources if each.changes]
+    shown = {each.id for step in announced for each in step.preview if each.changes}
+    shown.update(each.id for step in announced for each in step.resources if step.change_of(each) is not Change.NONE)
+    for resource in changed:
+        # The id of a new cloud resource is known only now.
+        if resource.id not in shown and not (resource.endpoint and shown):
+            identity = HIDDEN if done.private else resource.id.identity
+            yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
+    if not changed and not shown and not any(map(_is_no_surprise, planned)):
+        yield f"! {short_name(done.action)}"
+
+
+def _is_no_surprise(step: Step) -> bool:
+    """Whether the plan has said that the action of `step` runs, or that it changes nothing whatever it reports."""
+    return step.harmless or step.verdict is Verdict.READ or step.expected is Expectation.RUNS

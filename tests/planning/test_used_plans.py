@@ -1,0 +1,42 @@
+"""A saved plan is used up once something may have changed, and not before."""
+
+from __future__ import annotations
+
+import pytest
+
+WRITE = "{copy: {dest: out, content: '{{ token }}'}}"
+
+
+def plan_with_vault(pyplay, play):
+    site = f"- {{hosts: all, gather_facts: false, {play}}}"
+    pyplay.write({"site.yml": site, "right": "right", "wrong": "wrong", "v.yml": "other: 1"})
+    token = pyplay("vault", "encrypt_string", "--vault-password-file", "right", "--name", "token", "made-up").out
+    pyplay.write({"group_vars/all.yml": token})
+    assert pyplay("vault", "encrypt", "--vault-password-file", "right", "v.yml").code == 0
+    planned = pyplay("plan", "-i", "a,", "-c", "local", "site.yml", "--vault-password-file", "right", "-o", "x.plan")
+    assert planned.code == 0, planned.out + planned.err
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "play",
+    [
+        f"tasks: [{{command: ls /, register: r, changed_when: false}}, {{file: {{path: ., state: directory}}}}, {WRITE}]",
+        "tasks: [{copy: {dest: out, content: '{{ item }}'}, loop: ['{{ token }}']}]",
+        f"vars_files: [v.yml], tasks: [{WRITE}]",
+    ],
+)
+def test_a_wrong_password_does_not_use_up_a_plan(pyplay, play):
+    plan_with_vault(pyplay, play)
+    assert pyplay("apply", "x.plan", "--vault-password-file", "wrong").code != 0
+    applied = pyplay("apply", "x.plan", "--vault-password-file", "right")
+    assert applied.code == 0, applied.out + applied.err
+    assert (pyplay.root / "out").read_text() == "made-up"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("task", ["{command: touch made, changed_when: false}", "{shell: 'touch made; false'}"])
+def test_a_command_that_has_run_uses_it_up_whatever_it_reports(pyplay, task):
+    plan_with_vault(pyplay, f"tasks: [{task}, {WRITE}]")
+    assert pyplay("apply", "x.plan", "--vault-password-file", "wrong").code == 2
+    assert "already applied" in pyplay("apply", "x.plan", "--vault-password-file", "right").err
