@@ -12,5 +12,6 @@ These terms are used throughout. `ledger/model.py` explains those of the *ledger
 - A step is *settled* if no earlier step can affect what its probe saw.
 - A step is *undecided* if it cannot be predicted at all, for example because it depends on the output of a command. It
   is *contingent* if it runs only after a failure.
+- A step that is not settled may have an *expectation*: what it does if the host stays as it is now.
 - An *orphan* is a recorded resource that no task manages any more.
 """

@@ -159,9 +159,9 @@ class AppliedItem:
         answer = None
         try:
             answer = await proceed(call)
+            return answer
         finally:
             self._may_have_acted |= not self._is_inert(answer)
-        return answer
 
     def _is_inert(self, answer: Result | None) -> bool:
         """Whether there is evidence that the last attempt has changed nothing. `answer` is None if it has raised."""

@@ -63,7 +63,8 @@ class _Outcome(NamedTuple):
 class ExpectedItem:
     """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran."""
 
-    def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach) -> None:
+    def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach, shape: ResultShape) -> None:
+        self._shape = shape
         self._step, self._probe, self._answer, self._reach = step, probe, answer, reach
         self._item, self._task = probe.recorder.item, probe.recorder.item.task
         self._outcomes: Sequence[_Outcome] | None = None  # None if the items of the loop are unknown
@@ -98,9 +99,15 @@ class ExpectedItem:
         running = [each for each in self._outcomes if each.runs is not False]
         if not running:
             return Expectation.SKIPPED
+        if any(self._fails(each.preview) for each in running):
+            return None
         if all(each.preview.changes is False for each in running):
             return Expectation.UNCHANGED
         return Expectation.RUNS if all(each.runs for each in running) else None
+
+    def _fails(self, preview: Preview) -> bool:
+        """Whether a read fails now, and its task does not reckon with that. The host would then stop."""
+        return bool(preview.answer and preview.answer.get("failed")) and not self._shape.survives
 
     def _add_to_forecast(self) -> None:
         previews = (each.preview for each in self._outcomes or () if each.preview.changes)
@@ -122,7 +129,8 @@ class ExpectedItem:
 
     def _declaration(self, step: Step) -> str:
         is_open = step.harmless and not step.is_expected_idle
-        if not is_open or is_declared(self._task, self._item.context.settings):
+        may_run_already = any(each.preview.only_reads for each in self._outcomes or ())
+        if not is_open or may_run_already or is_declared(self._task, self._item.context.settings):
             return ""
         return suggested_declaration(self._task)
 
@@ -223,12 +231,12 @@ class ExpectedItem:
 
     # -- what later tasks see; call these after `completed_step` -------------------------------------------------
 
-    def result(self, predicted: Unknown, shape: ResultShape) -> Present | None:
+    def result(self, predicted: Unknown) -> Present | None:
         """Return the present value of the item's result, of which `predicted` is certain."""
         if self._outcomes is None:
             return None
         results = [
-            with_loop_variables(present_result(predicted, shape, templar, preview, runs=runs), item_vars)
+            with_loop_variables(present_result(predicted, self._shape, templar, preview, runs=runs), item_vars)
             for runs, preview, templar, item_vars in self._outcomes
         ]
         if self._step.item != WHOLE_TASK:

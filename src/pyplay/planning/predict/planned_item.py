@@ -185,12 +185,12 @@ class PlannedItem:
         step = self._planned
         if step is None or (step.settled and predicted is None):
             return
-        expected = ExpectedItem(step, self._probe, self._answer, self._reach)
+        expected = ExpectedItem(step, self._probe, self._answer, self._reach, self._shape)
         if step.verdict not in (Verdict.CONTINGENT, Verdict.FAILURE):
             with self._second_evaluation():
                 self._planned = await expected.completed_step(self._cause)
                 if predicted is not None and (self._item.task.register or self._item.task.notify):
-                    predicted.present = expected.result(predicted, self._shape)
+                    predicted.present = expected.result(predicted)
         for name, unknown in self._unknown_variables.items():
             unknown.present = expected.variable(name, unknown.present)
 

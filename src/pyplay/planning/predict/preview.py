@@ -83,7 +83,8 @@ class Previewer:
                 task.check_mode is None and is_reading_command(task, args)
             )
             if must_run or traits.is_read(task):
-                answer = await self._read(templar, args, check_mode=not must_run) if runs else None
+                is_needed = traits.is_read(task) or task.register or task.notify
+                answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
                 return Preview(answer, changes=False, only_reads=True)
             if traits.always_runs(task, args) or _restarts(args):
                 return Preview(changes=True)
@@ -100,10 +101,10 @@ class Previewer:
 
     async def _read(self, templar: Templar, args: ModuleOptions, *, check_mode: bool) -> Result | None:
         """Run a task that only reads. Return None if it cannot run, or if its answer would be of no use."""
-        task = self._task
-        if task.async_seconds or traits_of(task.resolved_action).shown == "facts" or unknown_in(args) is not None:
+        task, row = self._task, traits_of(self._task.resolved_action)
+        if task.async_seconds or row.waits or row.shown == "facts" or traits.is_temporary(task, args):
             return None
-        if not self._can_ask() or is_read_outdated(task, args, self._probe.forecast):
+        if unknown_in(args) is not None or not self._can_ask() or is_read_outdated(task, args, self._probe.forecast):
             return None
         with tolerating_errors(self._probe):
             limit = self._assumptions.call(timeout_of, templar, task) if task.timeout is not None else None
