@@ -88,6 +88,7 @@ class Login:
             self._shell = [shell or os.environ.get("SHELL") or "/bin/sh", *(["-l"] if profile else [])]
             self._files += [os.path.expanduser(path) for path in STARTUP_FILES + (PROFILES if profile else ())]
         self._directory = os.environ.get("PWD", "/")
+        self._inode = stamps_of([self._directory])[0][1:3]
         self._changes = None
         self._is_stale = False
         self._state, self._trace = self._read_state(), trace_shell(self._shell)
@@ -113,7 +114,8 @@ class Login:
             except OSError:
                 continue
         state = dict(zip(paths, stamps_of(paths)))
-        state[self._directory] = stamps_of([self._directory])[0][1:3]
+        # If the directory is gone, a new login cannot enter it either, and the Runner moves by itself.
+        state[self._directory] = stamps_of([self._directory])[0][1:3] or self._inode
         return state
 
     def _watch(self) -> None:
