@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-import re
 import shlex
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
@@ -20,8 +19,9 @@ from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, en
 from pyplay.templating.compiler.calls import wrap_function
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.registry import FILTERS
+from pyplay.templating.secrecy.exact import MAX_SECRETS, ExactSecrets
 from pyplay.templating.secrecy.forms import MIN_LENGTH
-from pyplay.templating.secrets import MASK, MAX_DERIVED_PER_TEMPLATE, MAX_PATTERN_SECRETS, SecretTexts, SecretWord
+from pyplay.templating.secrets import MASK, MAX_DERIVED_PER_TEMPLATE, SecretTexts, SecretWord
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -56,18 +56,18 @@ def test_a_vault_value_is_decrypted_when_it_is_used_and_remembered(make_templar:
     assert environment.secrets.mask("it is deep {{ n }} secret.") == f"it is {MASK}."
 
 
-def test_a_secret_that_another_thread_adds_while_the_pattern_is_compiled_is_masked() -> None:
+def test_a_secret_can_be_added_in_the_middle_of_a_search() -> None:  # as another thread does
+    secrets = ExactSecrets()
+    secrets.add("first-secret", is_word=False)
+    for _ in secrets.spans("a first-secret"):
+        secrets.add("second-secret", is_word=False)
+    assert list(secrets.spans("a second-secret")) == [(2, 15)]
+
+
+def test_only_the_readable_parts_of_binary_data_are_secrets_of_their_own() -> None:
     secrets = SecretTexts()
-    secrets.add("first secret")
-
-    def compile_slowly(pattern: str, compile_now: Callable[[str], Any] = re.compile) -> Any:
-        secrets.add("second secret")
-        return compile_now(pattern)
-
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(re, "compile", compile_slowly)
-        secrets.mask("text")
-    assert secrets.mask("a second secret") == f"a {MASK}"
+    secrets.add("\0\1\2\3\n\4\5\6\7\npassword=walnut\0\0")
+    assert (len(secrets), secrets.mask("it has password=walnut")) == (2, f"it has {MASK}")
 
 
 def test_text_of_an_encrypted_file_is_a_template_as_in_any_file(make_templar: Callable[..., Templar]) -> None:
@@ -165,14 +165,12 @@ def test_a_value_not_derived_from_a_secret_is_not_masked() -> None:
 def test_any_number_of_derived_values_is_remembered() -> None:
     texts = SecretTexts()
     texts.add("wombat")
-    made = [
-        f"made-{number:05}" + 'x"' * max(number - MAX_PATTERN_SECRETS, 0) for number in range(MAX_PATTERN_SECRETS + 50)
-    ]
+    made = [f"made-{number:05}" + 'x"' * max(number - MAX_SECRETS, 0) for number in range(MAX_SECRETS + 50)]
     for text in made:
         texts.derive(["wombat"], text)
     texts.derive([f"<{made[-1]}>"], "made of the last")
     texts.add(SecretWord("8443"))
-    for text in (*made[MAX_PATTERN_SECRETS:], json.dumps(made[-1])[1:-1], "made of the last", "8443"):
+    for text in (*made[MAX_SECRETS:], json.dumps(made[-1])[1:-1], "made of the last", "8443"):
         assert texts.mask(f"made-<{text}> 184433") == f"made-<{MASK}> 184433"
         assert texts.occur_in([text])
 

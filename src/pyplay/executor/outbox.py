@@ -59,9 +59,9 @@ class Outbox:
 
     def _flush(self) -> None:
         messages, self._waiting = self._waiting, []
-        if len(self._secrets) != self._secrets_sent:
-            messages.insert(0, Secrets(tuple(self._secrets)[self._secrets_sent :]))
-            self._secrets_sent = len(self._secrets)
+        if new_secrets := self._secrets.since(self._secrets_sent):
+            messages.insert(0, Secrets(tuple(new_secrets)))
+            self._secrets_sent += len(new_secrets)
         if len(inputs.variables_read) != len(self._variables_sent):
             self._variables_sent = frozenset(inputs.variables_read)
             messages.insert(0, VariablesRead(self._variables_sent))

@@ -4,17 +4,17 @@ Secrets are recognized by their text, not by their type, so it does not matter h
 from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, method, slice
 and `%` passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
 
-Output is searched with one regular expression, the *pattern*. It matches each secret in all its *forms*: quoted,
-JSON-escaped, base64 and so on. Secrets that would make the pattern slow go into a `SecretIndex` instead. Hosts can
-influence secrets and output, so the work is bounded throughout.
+Output is searched for each secret in all its *forms*: quoted, JSON-escaped, base64 and so on. Most secrets are in an
+`ExactSecrets`, and those that would make it slow in a `SecretIndex`. Hosts can influence secrets and output, so the
+work is linear and bounded throughout.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-import re
 import threading
 from importlib import import_module
+from itertools import islice
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import TemplateError
@@ -27,25 +27,20 @@ from pyplay.startup.patterns import late_pattern
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from pyplay.templating.secrecy import forms, index, short
+    from pyplay.templating.secrecy import exact, forms, index, short
 else:  # most runs have no secrets, and do not even load the package
-    _PARTS = [f"pyplay.templating.secrecy.{name}" for name in ("forms", "index", "short")]
+    _PARTS = [f"pyplay.templating.secrecy.{name}" for name in ("exact", "forms", "index", "short")]
     with late_modules(*_PARTS):
-        forms, index, short = map(import_module, _PARTS)
+        exact, forms, index, short = map(import_module, _PARTS)
 
-MAX_PATTERN_SECRETS = 1000
-"""The maximum number of secrets in the pattern. Further secrets go into the index."""
-MAX_PENDING_FORMS = 300
-"""How many forms of new secrets are searched one by one, before the pattern is recompiled to include them."""
 MAX_DERIVED_PER_TEMPLATE = 20_000
 """How many values or lines one template may derive from secrets.
 
 Without a limit, a host that knows a secret could stall the run.
 """
 _CHARS_PER_LINE = 1000  # for the limit above, this many characters count as one more line
-_MAX_PATTERN_CHARS = 1 << 17  # total length of the secrets in the pattern
-_MAX_PREFIX_REPEATS = 16  # how often the first characters of one secret may recur in the pattern
 _MAX_SEARCHED_CHARS = 1 << 28  # characters to scan when checking one result against its arguments
+_MAX_SHORT_PLACES = 1000  # in one result, that hold a short secret
 _MAX_DEPTH = 20  # how deeply containers are searched
 _PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
 
@@ -90,14 +85,13 @@ class SecretTexts:
         # all secrets in order; a derived one is appended again if it turns out to be an original
         self._history: list[str] = []
         self._originals: SecretTexts | None = None  # the texts that were not derived; made on first use
-        self._pattern_secrets: list[str] = []
-        self._prefix_counts: dict[str, int] = {}  # see _MAX_PREFIX_REPEATS
-        self._pattern_chars = 0
-        self._pattern: re.Pattern[str] | None = None
-        self._pending_forms: dict[str, None] = {}  # forms that are not in the compiled pattern yet
         self._derived_count = _DerivedCount()
         self._has_pairs = self._has_derived = False
         self._short_values: dict[str, set[str]] = {}  # name -> its short secrets, in lower case
+
+    @cached_property
+    def _exact(self) -> exact.ExactSecrets:
+        return exact.ExactSecrets()
 
     @cached_property
     def _index(self) -> index.SecretIndex:
@@ -111,16 +105,13 @@ class SecretTexts:
             return
         is_word, derived = isinstance(text, SecretWord), derived or isinstance(text, Derived)
         kind = (DerivedWord if is_word else Derived) if derived else (SecretWord if is_word else str)
-        for part in (text,) if is_word else (text, *text.splitlines()):
+        for part in (text,) if is_word else (text, *forms.lines_of(text)):
             stripped = str.__str__(part).strip()
             if len(stripped) < forms.MIN_LENGTH:
                 continue
             secret = kind(stripped)
-            if secret not in self._texts:
-                if self._reserve_pattern_space(stripped):
-                    self._add_to_pattern(secret)
-                else:
-                    self._index.add(stripped, is_word=is_word)
+            if secret not in self._texts and not self._exact.add(stripped, is_word=is_word):
+                self._index.add(stripped, is_word=is_word)
             self._remember(secret)
 
     def _remember(self, secret: str) -> None:
@@ -185,55 +176,11 @@ class SecretTexts:
         is_text = isinstance(value, str) or short.is_short(value)
         return is_text and any(value_text in str(value).lower() for value_text in short_values)
 
-    def _reserve_pattern_space(self, text: str) -> bool:
-        """Return whether `text` fits into the pattern without making it slow. If so, count it towards the limits.
-
-        A repetitive text almost matches everywhere, which makes searching slow. A host may have chosen such a text.
-        """
-        if len(self._pattern_secrets) >= MAX_PATTERN_SECRETS or self._pattern_chars + len(text) > _MAX_PATTERN_CHARS:
-            return False
-        prefix = text[: forms.MIN_LENGTH]
-        repeats = self._prefix_counts.get(prefix, 0) + text.count(prefix)
-        if repeats <= _MAX_PREFIX_REPEATS:
-            self._prefix_counts[prefix], self._pattern_chars = repeats, self._pattern_chars + len(text)
-        return repeats <= _MAX_PREFIX_REPEATS
-
-    def _add_to_pattern(self, text: str) -> None:
-        """Add `text` to the pattern's secrets.
-
-        Recompiling is slow, so the forms of a new secret normally go into `_pending_forms`, which are searched one by
-        one. In three cases the pattern is discarded instead, and `mask` recompiles it:
-
-        - Too many forms are pending.
-        - The text is a `SecretWord`.
-        - The text contains an older secret.
-        """
-        is_stale = (
-            self._pattern is None
-            or isinstance(text, SecretWord)
-            or len(self._pending_forms) > MAX_PENDING_FORMS
-            or self._mask_literals(text) != text
-        )
-        self._pattern_secrets.append(text)  # first, so that `_compile` notices it in another thread
-        if is_stale:
-            self._pattern = None
-        else:
-            self._pending_forms.update(dict.fromkeys(forms.forms_of(text)))
-
-    def _compile(self) -> re.Pattern[str]:
-        """Return a new pattern. It is kept for later, unless another thread has added a secret meanwhile."""
-        self._pending_forms.clear()
-        secrets = self._pattern_secrets.copy()
-        spellings = {
-            form for secret in secrets if not isinstance(secret, SecretWord) for form in forms.forms_of(secret)
-        }
-        words = [forms.word_pattern(secret) for secret in secrets if isinstance(secret, SecretWord)]
-        pattern = self._pattern = re.compile(
-            "|".join([*([forms.alternation_pattern(spellings)] if spellings else []), *words]) or "(?!)"
-        )
-        if len(self._pattern_secrets) != len(secrets):
-            self._pattern = None
-        return pattern
+    def add_short_within(self, value: object, texts: Iterable[str]) -> None:
+        """Mask those `texts` that are too short to search for, but only where they stand in `value`."""
+        if short_texts := {text for text in texts if 0 < len(text) < forms.MIN_LENGTH}:
+            for place in islice(short.places_of(short_texts, value), _MAX_SHORT_PLACES):
+                self.add(place, derived=True)
 
     def derive(self, arguments: Iterable[object], result: Any) -> None:
         """If any of the `arguments` of a call contains a secret, add the new strings in its `result` as secrets.
@@ -259,7 +206,7 @@ class SecretTexts:
         new_texts = [
             text for text in new_texts if text not in self._texts and (is_changed or self._mask_literals(text) == text)
         ]
-        self._count(sum(map(_cost_of, new_texts)))
+        self._count(sum(map(self._cost_of, new_texts)))
         for text in new_texts:
             self.add(text, derived=True)
         if self.has_split_secret([result]):
@@ -284,8 +231,8 @@ class SecretTexts:
     def _secrets_in(self, texts: Iterable[str]) -> set[str]:
         """Return the secrets, or their indexed pieces, that occur literally in `texts`."""
         joined = "\0".join(texts)
-        pieces = {joined[start:end] for start, end in self._index.spans(joined)}
-        return pieces | {secret for secret in self._pattern_secrets if secret in joined}
+        spans = (*self._exact.literals.spans(joined), *self._exact.words.spans(joined), *self._index.spans(joined))
+        return {joined[start:end] for start, end in spans}
 
     def _add_short_items(self, value: Any, depth: int = _MAX_DEPTH) -> None:
         """Add the short values nested in `value` as secrets. `value` was parsed from a secret, as by `from_json`."""
@@ -308,13 +255,15 @@ class SecretTexts:
         """Return `text` with all literal occurrences of secrets masked."""
         if text in self._texts:
             return MASK
-        inside = [secret for secret in self._pattern_secrets if secret in text and not isinstance(secret, SecretWord)]
-        return index.mask_spans(text, sorted((*_spans_of(inside, text), *self._index.spans(text))))
+        return index.mask_spans(text, sorted((*self._exact.literals.spans(text), *self._index.spans(text))))
 
     def occur_in(self, value: object) -> bool:
         """Whether any string or number in `value` contains a secret."""
-        joined = "\0".join(_texts_of(value))
-        return any(secret in joined for secret in self._pattern_secrets) or any(self._index.spans(joined))
+        return bool(self._secrets_in(_texts_of(value)))
+
+    def since(self, count: int) -> list[str]:
+        """Return the secrets that were added since there were `count`."""
+        return self._history[count:]
 
     def __iter__(self) -> Iterator[str]:
         return iter(list(self._history))
@@ -349,36 +298,15 @@ class SecretTexts:
 
     def _spans(self, text: str) -> list[tuple[int, int]]:
         """Return the start and the end of each form of a secret in `text`, in order."""
-        pattern = self._pattern  # a template in another thread may add a secret at any moment
-        if pattern is None or (self._index and self._pending_forms):
-            pattern = self._compile()
-        spans = _spans_of(list(self._pending_forms), text) if self._pending_forms else []
-        match = pattern.search(text)
-        while match:  # secrets may overlap, and a host can choose one that covers only the start of another
-            spans.append(match.span())
-            match = pattern.search(text, match.start() + 1)
-        if self._index:
-            spans += self._index.spans(text)
-        return sorted(spans)
+        return sorted((*self._exact.spans(text), *self._index.spans(text)))
 
+    def _cost_of(self, text: str) -> int:
+        """Return how much `text` counts towards `MAX_DERIVED_PER_TEMPLATE`.
 
-def _spans_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:
-    """Return the start and end of each occurrence of `needles` in `text`, overlapping ones included."""
-    spans: list[tuple[int, int]] = []
-    for needle in needles:
-        start = text.find(needle)
-        while start >= 0:
-            spans.append((start, start + len(needle)))
-            start = text.find(needle, start + 1)
-    return spans
-
-
-def _cost_of(text: str) -> int:
-    """Return how much `text` counts towards `MAX_DERIVED_PER_TEMPLATE`.
-
-    Its first 4,000 characters cost extra, because encoded forms are generated for texts up to about that length.
-    """
-    return len(text.splitlines()) + len(text) // _CHARS_PER_LINE + min(len(text), 4000) // 100
+        Its first 4,000 characters cost extra, because encoded forms are generated for texts up to about that length.
+        """
+        new_lines = sum(line.strip() not in self._texts for line in forms.lines_of(text))
+        return new_lines + len(text) // _CHARS_PER_LINE + min(len(text), 4000) // 100
 
 
 def join_fragments(value: Any, depth: int = 2) -> str:

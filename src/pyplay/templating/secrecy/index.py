@@ -1,7 +1,6 @@
 """Find any number of secrets in a text, in time that depends only on the length of the text.
 
-Per character of text this is slower than a regular expression. But it scales to many secrets, and adding one does not
-require compiling a pattern.
+A secret is found piece by piece, so a part of a long one is masked too. `exact` is more precise, but holds only some.
 """
 
 from __future__ import annotations
@@ -13,11 +12,12 @@ from pyplay.remote.module_utils.no_log import MASK
 from pyplay.templating.secrecy.forms import MIN_LENGTH, forms_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Collection, Iterable, Iterator
 
 _PIECE_LENGTH = 32  # characters; longer secrets are found piece by piece
 _LONG_SECRET_LENGTH = 4096  # characters; longer secrets have larger pieces, and no encoded forms
 _LARGE_PIECE_LENGTH = 256
+_FEW_PREFIXES = 100  # up to this many are faster to find one by one than by a look at each position
 
 
 class SecretIndex:
@@ -43,14 +43,26 @@ class SecretIndex:
         return len(self._pieces)
 
     def spans(self, text: str) -> Iterator[tuple[int, int]]:
-        """Yield the start and end of each piece in `text`, from left to right."""
+        """Yield the start and end of each piece in `text`, in any order."""
         sizes, pieces = self._sizes, self._pieces
-        for start in range(len(text) - MIN_LENGTH + 1 if pieces else 0):
+        for start in starts_of(sizes, text):
             for size in sizes.get(text[start : start + MIN_LENGTH], ()):
                 piece = text[start : start + size]
-                if piece in pieces and (not pieces[piece] or _is_whole_word(text, start, start + len(piece))):
+                if piece in pieces and (not pieces[piece] or is_whole_word(text, start, start + len(piece))):
                     yield start, start + len(piece)
                     break
+
+
+def starts_of(prefixes: Collection[str], text: str) -> Iterator[int]:
+    """Yield each position in `text` where one of `prefixes`, which all have `MIN_LENGTH` characters, begins."""
+    if len(prefixes) > min(_FEW_PREFIXES, len(text)):
+        yield from (start for start in range(len(text)) if text[start : start + MIN_LENGTH] in prefixes)
+        return
+    for prefix in list(prefixes):  # another thread may add one
+        start = text.find(prefix)
+        while start >= 0:
+            yield start
+            start = text.find(prefix, start + 1)
 
 
 def mask_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
@@ -64,6 +76,6 @@ def mask_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
     return "".join(parts) + text[position:] if parts else text
 
 
-def _is_whole_word(text: str, start: int, end: int) -> bool:
-    """Whether `text[start:end]` is not part of a longer word or number; the same rule as `forms.word_pattern`."""
+def is_whole_word(text: str, start: int, end: int) -> bool:
+    """Whether `text[start:end]` is not part of a longer word or number."""
     return not re.match(r"[\w.-]", text[max(start - 1, 0) : start]) and not re.match(r"\w|[.]\d", text[end : end + 2])

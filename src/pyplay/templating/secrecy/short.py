@@ -9,11 +9,14 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import VaultPath
 from pyplay.source.vault import VaultText, as_plain
 from pyplay.templating.secrecy.forms import MIN_LENGTH
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from pyplay.diagnostics.model import Origin
 
 MESSAGE = "msg"
@@ -51,6 +54,21 @@ def pair_of(name: Any, value: Any) -> SecretPair | None:
         return None
     last = last_name(name)
     return None if last in _STATUS_KEYS or last.startswith("_ansible") else SecretPair(f"{last!r}: {_plain(value)!r}")
+
+
+def places_of(secrets: set[str], value: object, name: object = None) -> Iterator[str]:
+    """Yield what must be masked to hide the short `secrets` in `value`: pairs, and lines with one as a word."""
+    if is_short(value):
+        texts = map(str, value if is_list(value) else [value])
+        if not secrets.isdisjoint(texts) and (pair := pair_of(name, value)):
+            yield pair
+    elif isinstance(value, str):
+        for line in value.splitlines():
+            if not (secrets.isdisjoint(re.findall(r"\w+", line)) and secrets.isdisjoint(line.split())):
+                yield line
+    elif is_map(value) or is_list(value):
+        for key, member in value.items() if is_map(value) else enumerate(value):
+            yield from places_of(secrets, member, key)
 
 
 def last_name(path: str) -> str:
