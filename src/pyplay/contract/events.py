@@ -270,6 +270,7 @@ class RunEnd(Event):
 
     stats: Mapping[str, HostStats]
     custom: JsonObject
+    artifacts: JsonObject | None = None  # `custom`, never masked: callback plugins pass it on to later jobs
     interrupted: Sequence[InterruptedTask] = ()
 
 

@@ -186,12 +186,16 @@ class Announcer:
             InterruptedTask(t.host, self._name_of(t.task_id), t.state, t.changed)
             for t in sorted(stopped, key=lambda task: task.host)
         )
-        self._reporter.run_ended(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, interrupted=tasks))
+        self._reporter.run_ended(
+            RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, artifacts=custom, interrupted=tasks)
+        )
 
     def playbook_changed(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
         """Announce that one playbook has ended and the next begins."""
         if self._detailed:
-            self._reporter.playbook_changed(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom))
+            self._reporter.playbook_changed(
+                RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, artifacts=custom)
+            )
 
     def prompted(self, entry: Mapping[str, Any]) -> None:
         """Announce a question of `vars_prompt`."""

@@ -142,6 +142,7 @@ def outcome(wait_status, out, err):
         if err:
             result.setdefault("stderr", err)
         secrets = result.pop("_secrets", ())
+        result.pop("invocation", None)  # it may hold secrets, and `async_status` reports its own
         text = json.dumps(result)
         # The status file stays on the host, so it gets no secret that it does not hold anyway.
         shown = [secret for secret in secrets if json.dumps(secret)[1:-1] in text]

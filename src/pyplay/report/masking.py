@@ -43,6 +43,7 @@ _UNMASKED_FIELDS = frozenset(
         "jobs",
         "handlers",
         "stats",
+        "artifacts",
         "action",
         "code",
         "severity",

@@ -21,7 +21,6 @@ from pyplay.contract.hints import add_become_hint
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, PlaybookError, PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
-from pyplay.remote.module_utils.no_log import logins_in, texts_in
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.quota import cost_of
@@ -29,10 +28,11 @@ from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, p
 from pyplay.shipping.sanitizer import add_deprecators, limit_facts
 from pyplay.source.blocking import without_blocking
 from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
-from pyplay.source.shapes import is_list, is_map
+from pyplay.source.shapes import is_map
 from pyplay.source.text import may_be_evaluated, origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
+from pyplay.tasks.call_secrets import learn_from_arguments, learn_from_result, learn_url_logins
 from pyplay.tasks.hosts import option_sources
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
@@ -71,7 +71,6 @@ if TYPE_CHECKING:
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
-_MAX_MODULE_SECRETS = 1000
 _USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
 
@@ -127,7 +126,7 @@ class TaskRemote:
         access: HostAccess,
         plugins: Callable[[], TaskPlugins] | None = None,
     ) -> None:
-        self._plugins = plugins
+        self._plugins, self._secrets = plugins, request.templar.environment.secrets
         self._request, self._context, self._access = request, context, access
         self._destination: Destination | None = None
         self._device: Device | None = None
@@ -203,9 +202,6 @@ class TaskRemote:
             raise await self._diagnose_ended_runner(error, destination) from error
         call.status.result = None  # only an interrupt needs it, and the status outlives the call
         result = await self._parse(answer)
-        if is_list(texts := result.pop("_secrets", None)):  # from `ansible.module_utils.secrets`
-            for text in texts[:_MAX_MODULE_SECRETS]:
-                self._request.templar.environment.secrets.add(str(text), derived=True)  # a host chooses them
         if "ansible_facts" in result:
             self._check_facts(result, self._fact_rule(name, module, args))
         if "deprecations" in result:
@@ -221,13 +217,13 @@ class TaskRemote:
     ) -> dict[str, Any]:
         """Return `args` as they are sent, with the internal arguments."""
         module_args = _for_json(args)
-        secrets = self._keep_secrets(module, module_args)
+        secrets = learn_from_arguments(self._secrets, module_args, module.secret_options)
         module_args |= self._internal_arguments(module.name, destination, check_mode=check_mode)
         if module.builtin:
             module_args["_ansible_inject_invocation"] = self._request.keeps_invocation
         if self._open_files and module.style in ("pyplay", "python"):
             module_args["_ansible_rlimit_nofile"] = self._open_files
-        if module.style == "python" or (secrets and module.style == "pyplay"):
+        if module.style in ("python", "pyplay"):
             module_args["_ansible_secrets"] = secrets  # to be left out of the host's log
         return module_args
 
@@ -236,21 +232,6 @@ class TaskRemote:
         limit_facts(result, rule.allowed)
         if is_map(facts := result["ansible_facts"]):
             self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
-
-    def _keep_secrets(self, module: BuiltModule, args: ModuleOptions) -> list[str]:
-        """Mask the secret arguments of a call from now on. Return all the secrets that occur in `args`."""
-        secrets, texts = self._request.templar.environment.secrets, texts_in(args)
-        for text in texts_in([args[name] for name in module.secret_options if name in args])[:_MAX_MODULE_SECRETS]:
-            secrets.add(text, derived=True)  # a host may have chosen it
-        joined = "\0".join(texts)
-        self._keep_url_passwords(joined)
-        return secrets.parts_of(joined)
-
-    def _keep_url_passwords(self, text: str) -> None:
-        """Mask the `user:password` of the URLs in `text` from now on. The password alone may be a common word."""
-        for login in logins_in(text)[:_MAX_MODULE_SECRETS]:
-            if login.partition(":")[2]:
-                self._request.templar.environment.secrets.add(login, derived=True)
 
     def _live_output(self) -> live_output.LiveOutput | None:
         """Return what shows the output of a command while it runs, or None if it is not shown. Raises NotAhead."""
@@ -291,8 +272,13 @@ class TaskRemote:
 
     async def _parse(self, answer: CallResult) -> Result:
         if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
-            return await self._context.evaluator.in_thread(parse_result, answer)
-        return parse_result(answer)
+            return await self._context.evaluator.in_thread(self._read_result, answer)
+        return self._read_result(answer)
+
+    def _read_result(self, answer: CallResult) -> Result:
+        result = parse_result(answer)
+        learn_from_result(self._secrets, result)
+        return result
 
     def _fact_rule(self, called_as: str, module: BuiltModule, args: ModuleOptions) -> FactRule:
         """Return the rule that says which facts a call may return.
@@ -416,7 +402,7 @@ class TaskRemote:
         self._check_lost()
         connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
-        self._keep_url_passwords(command)
+        learn_url_logins(self._secrets, command)
         self._access.before_call()
         self._request.sent.append(CallStatus(CallState.SENT))
         live, shell = self._live_output(), executable or raw_commands.named_shell(destination)

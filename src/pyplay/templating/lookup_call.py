@@ -11,13 +11,14 @@ from pyplay.content.collection_homes import home_hint
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.source import inputs
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.startup.dataclass import replace
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
-from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE
+from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE, is_secret_store
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import Undefined, UndefinedUse
@@ -90,6 +91,9 @@ def run_lookup(
         raise LookupFailed(f"lookup '{name}': {str(error) or type(error).__name__}") from error
     if short_name(name) not in REARRANGING:  # results that were computed from a secret are secret, too
         templar.environment.secrets.derive((terms, options, decrypted_texts), results)
+    if not inputs.view().is_live and is_secret_store(name):  # plans are posted for review
+        for text in texts_in(results):
+            templar.environment.secrets.add(text, derived=True)
     return results
 
 

@@ -122,7 +122,7 @@ class Module:
         self.deprecations.append({"msg": msg, "version": version, "date": date, "collection_name": collection})
 
     def hide(self, text: str) -> None:
-        """Mask `text` wherever it appears in the result."""
+        """Mask `text` wherever the result is shown."""
         if text:
             self.secrets.add(text)
 
@@ -230,7 +230,10 @@ def _has_login(value: object) -> bool:
 
 
 def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
-    """Add `changed`, `invocation` and warnings to a result, and mask the secrets in it.
+    """Add `changed`, `invocation` and warnings to a result.
+
+    pyplay's tasks pass `_ansible_secrets`. They get the result whole, with its secrets under `_secrets`, and mask those
+    in their output. For any other caller, the secrets are masked in the result.
 
     `module` is None if no Module could be created, for example because the arguments were invalid.
     """
@@ -247,6 +250,9 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
         warnings, deprecations = module.warnings, module.deprecations
     if secrets:
         secrets = no_log.longest_first(secrets)
+    if secrets and "_ansible_secrets" in raw_args:
+        result["_secrets"], secrets = secrets, []
+    elif secrets:
         unmasked = {key: result[key] for key in _UNMASKED_KEYS if key in result}
         result = no_log.hide(result, secrets, keys=True)
         result.update(unmasked)

@@ -46,3 +46,26 @@ REARRANGING = frozenset(
     {"dict", "indexed_items", "items", "list", "nested", "random_choice", "subelements", "together", "vars"}
 )
 """Lookups that pass values on unchanged. For any other lookup, a secret argument makes the result secret, too."""
+
+_SECRET_WORDS = (
+    "vault",
+    "secret",
+    "pass",
+    "cred",
+    "token",
+    "keyring",
+    "bitwarden",
+    "conjur",
+    "cyberark",
+    "sops",
+    "keeper",
+)
+_SECRET_STORES = frozenset({
+    "akeyless", "aws_ssm", "chef_databag", "doppler", "dsv", "gcp_parameter_manager", "infisical", "openbao",
+    "revbitspss", "ssm_parameter", "tss",
+})  # fmt: skip
+
+
+def is_secret_store(name: str) -> bool:
+    """Whether the lookup `name` reads a store of secrets. Plugins do not declare that, so their name must tell."""
+    return any(word in name for word in _SECRET_WORDS) or not _SECRET_STORES.isdisjoint(name.split("."))

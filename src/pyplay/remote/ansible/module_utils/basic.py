@@ -522,7 +522,7 @@ class AnsibleModule(FileAttributes):
         sys.exit(1)
 
     def _return_formatted(self, result):
-        """Add file attributes, warnings and deprecations to `result`, mask its secrets, and print it as JSON."""
+        """Add file attributes, warnings and deprecations to `result`, name its secrets, and print it as JSON."""
         self.add_path_info(result)
         result.setdefault("changed", False)
         result.setdefault("invocation", {"module_args": self.__public_params()})
@@ -534,11 +534,13 @@ class AnsibleModule(FileAttributes):
             result["warnings"] = list(get_warning_messages())
         if get_deprecation_messages():
             result["deprecations"] = list(get_deprecation_messages())
-        flags = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
-        result = remove_values(result, self.no_log_values) if self._masks_result else result
-        result.update(flags)
-        # Only pyplay's tasks pass `_ansible_secrets`. They mask these values from then on, and drop the key.
-        secrets = registered_secrets() + (sorted(self.no_log_values) if _task_argument("secrets") is not None else [])
+        secrets = registered_secrets()
+        if _task_argument("secrets") is not None:  # one of pyplay's tasks, which masks these values in its output
+            secrets = secrets + sorted(map(to_text, self.no_log_values))
+        elif self._masks_result:
+            flags = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
+            result = remove_values(result, self.no_log_values)
+            result.update(flags)
         if secrets:
             result["_secrets"] = secrets
         self._record_module_result(result)
@@ -648,7 +650,7 @@ class AnsibleModule(FileAttributes):
             return (257,) + _decode_outputs(prompted.output, reason, encoding, errors)
         out, err = _decode_outputs(out, err, encoding, errors)
         if rc != 0 and check_rc:
-            message = heuristic_log_sanitize(to_text(err).rstrip(), self.no_log_values)
+            message = to_text(err).rstrip()
             self.fail_json(cmd=printable, rc=rc, stdout=out, stderr=err, msg=message)
         return rc, out, err
 
