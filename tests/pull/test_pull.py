@@ -83,6 +83,14 @@ def test_purge_removes_only_a_checkout(pyplay, origin):
     assert (origin.pull("--purge", "-d", "fresh").code, (pyplay.root / "fresh").exists()) == (0, False)
 
 
+@pytest.mark.parametrize(("path", "is_kept"), [("credentials/admin", True), ("__pycache__/plugin.pyc", False)])
+def test_purge_keeps_what_the_run_wrote(pyplay, origin, path, is_kept):
+    task = f"shell: 'mkdir $(dirname {path}); touch {path}'"
+    origin.commit({"write.yml": f"- {{hosts: localhost, gather_facts: false, tasks: [{task}]}}"})
+    done = origin.pull("write.yml", "--purge")
+    assert (done.code, (pyplay.root / "checkout" / path).exists()) == (int(is_kept), is_kept), done
+
+
 def test_a_second_pull_does_not_overlap(pyplay, origin):
     inner = f'"{sys.executable}" -m pyplay pull -U {origin.url} -d {pyplay.root}/checkout'
     origin.commit({"outer.yml": f"- {{hosts: localhost, gather_facts: false, tasks: [command: '{inner}']}}"})

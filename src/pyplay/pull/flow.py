@@ -54,8 +54,8 @@ def pull(
         say(f"Sleeping for {seconds} seconds...")
         time.sleep(seconds)
     with _locked(directory):
-        if request.purge and not request.repository.clean:
-            check_remote_has_all(directory, request.repository.private_key and _outside(request.repository.private_key))
+        if request.purge:
+            _check_may_purge(request, directory)
         repository = replace(request.repository, url=_outside(request.repository.url))
         code, changed = check_out(repository, str(directory), caller, request.run.verbose)
         if code and (not request.force or request.repository.verify_commit or not directory.is_dir()):
@@ -68,10 +68,11 @@ def pull(
         in_checkout = _request_in(directory, request.run, fqdn)
         try:
             with chdir(directory):
-                return run(in_checkout, replace(caller, zygote=None, warnings=()))
+                run_code = run(in_checkout, replace(caller, zygote=None, warnings=()))
         finally:
-            if request.purge and not code:  # only then is the directory known to be a checkout
-                _purge(directory)
+            # Only after an update is the directory known to be a checkout.
+            purge_code = _purge(request, directory, say) if request.purge and not code else 0
+        return run_code or purge_code
 
 
 def _directory(request: PullRequest, fqdn: str) -> Path:
@@ -149,8 +150,20 @@ def _playbooks(directory: Path, named: Sequence[str], fqdn: str) -> Sequence[str
     raise OptionsError.of("pull-playbook", message, help="add local.yml, or name the playbook on the command line")
 
 
-def _purge(directory: Path) -> None:
+def _check_may_purge(request: PullRequest, directory: Path) -> None:
+    if not request.repository.clean:
+        check_remote_has_all(directory, request.repository.private_key and _outside(request.repository.private_key))
+
+
+def _purge(request: PullRequest, directory: Path, say: Callable[[str], None]) -> int:
+    """Delete the checkout, unless the run has left something in it. Return the exit code."""
+    try:
+        _check_may_purge(request, directory)
+    except OptionsError as error:
+        say(f"The checkout is kept: {error}. Move what the run wrote elsewhere, or add --clean.")
+        return 1
     try:
         shutil.rmtree(directory)
     except OSError as error:
         raise AuthorError.of("pull-purge", f"cannot remove {error.filename}: {error.strerror}") from error
+    return 0

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import subprocess
 import tempfile
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 _HINT = "choose another directory, or add --clean"
+_BY_PRODUCT = r'[?!I].*([ /]__pycache__(/|/[^/]+\.pyc)?|\.retry)"?'  # untracked bytecode of plugins, and retry files
 
 
 def check_remote_has_all(directory: Path, private_key: str | None) -> None:
@@ -38,6 +40,11 @@ def _output(directory: Path | str, *argv: str, stdin: str = "", **environ: str) 
     ).stdout  # fmt: skip
 
 
+def _shows_work(status: str) -> bool:
+    """Whether the output of a `status` command lists anything but the by-products of a run."""
+    return any(line and not re.fullmatch(_BY_PRODUCT, line) for line in status.splitlines())
+
+
 def _own_work(directory: Path, private_key: str | None) -> Iterator[str]:
     if (directory / ".git").exists():
         yield from _git_work(directory, private_key)
@@ -45,15 +52,15 @@ def _own_work(directory: Path, private_key: str | None) -> Iterator[str]:
         for path in submodules.splitlines():
             yield from _git_work(directory / path, private_key)
     if (directory / ".hg").exists():
-        if _output(
-            directory, "hg", "status", "--modified", "--added", "--removed", "--deleted", "--unknown", "--ignored"
-        ):
+        kinds = "--modified", "--added", "--removed", "--deleted", "--unknown", "--ignored"
+        if _shows_work(_output(directory, "hg", "status", *kinds)):
             yield "files or changes"
         if _output(directory, "hg", "log", "--limit=1", "--rev=not public()") or any(directory.glob(".hg/shelved/*")):
             yield "commits"
     if (directory / ".svn").exists():
         status = _output(directory, "svn", "status", "--no-ignore").splitlines()
-        if any(line and not line.startswith(("X", "Performing status")) for line in status):  # those name externals
+        externals = "X", "Performing status"
+        if _shows_work("\n".join(line for line in status if not line.startswith(externals))):
             yield "files or changes"
 
 
@@ -61,7 +68,7 @@ def _git_work(directory: Path, private_key: str | None) -> Iterator[str]:
     def git(*arguments: str, stdin: str = "", **environ: str) -> str:
         return _output(directory, "git", *arguments, stdin=stdin, **environ)
 
-    if git("status", "--porcelain", "--untracked-files=normal", "--ignored", "--ignore-submodules=none"):
+    if _shows_work(git("status", "--porcelain", "--untracked-files=normal", "--ignored", "--ignore-submodules=none")):
         yield "files or changes"
     # `git status` does not look at the files that are marked assume-unchanged or skip-worktree.
     unwatched = (line[2:] for line in git("ls-files", "-v", "-z").split("\0") if line and line[0] != "H")
