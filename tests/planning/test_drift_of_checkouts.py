@@ -16,4 +16,5 @@ def test_local_modifications_are_named_as_the_cause(pyplay):
     assert applied.code == 0, applied
     pyplay.write({"c/f": "edited"})
 
-    assert "it has local modifications, so git fails" in pyplay("drift", *words).out
+    done = pyplay("drift", *words)
+    assert (done.code, "it has local modifications, so git fails" in done.out) == (1, True)

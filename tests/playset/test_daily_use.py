@@ -137,7 +137,8 @@ def test_status_shows_commits_and_notices_changes(site):
     assert f"~ app-1: files (commit {second})\n    + app-2" in text
     assert f"(commit {first[:8]})  since" in text
     Path("repo").rename("gone")
-    assert (status()["status"], status()["sync"]) == ("Complete", "Unknown")
+    blind = json.loads(site.run("playset status --json", code=1))
+    assert (blind["status"], blind["sync"]) == ("Complete", "Unknown")
     assert "--no-refresh was given" in site.run("playset status --no-refresh")
 
 

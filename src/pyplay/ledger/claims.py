@@ -186,6 +186,17 @@ def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
     return replace(entry, claims=tuple(other for other in entry.claims if other.claimant == claim.claimant))
 
 
+def displaced_by(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
+    """Return `entry` with only the claims that an undo must bring back after `claim` has changed the resource.
+
+    That is the earlier claim of the same task. A new task may have come in place of others, whose claims then end.
+    """
+    if (own := only_claimant(entry, claim)).claims:
+        return own
+    others = (other for other in entry.claims if (other.stack, other.host) == (claim.stack, claim.host))
+    return replace(entry, claims=tuple(others))
+
+
 def by_claimant(entries: Iterable[LedgerEntry]) -> dict[tuple[str, ...], list[LedgerEntry]]:
     """Return the entries of the existing resources that each task or loop item names, by `Claim.claimant`."""
     claimed: dict[tuple[str, ...], list[LedgerEntry]] = {}

@@ -15,6 +15,7 @@ from pyplay.ledger.claims import (
     ClaimIndex,
     Report,
     apply_report,
+    displaced_by,
     only_claimant,
     own_attributes,
     undo_data_without_drift,
@@ -175,7 +176,7 @@ class Writer:
             record = ChangeRecord(
                 change=resource.change,
                 entry=only_claimant(entry, report.claim),
-                previous=previous and only_claimant(replace(previous, secret=entry.secret), report.claim),
+                previous=previous and displaced_by(replace(previous, secret=entry.secret), report.claim),
                 before=own_attributes(resource.before),
                 kept=store_undo_data(self._ledger.codec, {**resource.kept, **users}, entry.secret, transaction),
             )

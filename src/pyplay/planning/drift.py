@@ -22,7 +22,7 @@ from pyplay.ledger.writer import Writer
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.record.hosts import settle_intents
-from pyplay.planning.record.opening import locks_of, open_ledger, stack_of
+from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.record.state_reader import SECRET, MachineState, StateReader, deciding_claim
 from pyplay.report.masking import mask_value
 from pyplay.startup.dataclass import replace
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
+_RECORDED_AGAIN = "it has been recorded again in the meantime"
 
 
 def masked_drift(project: Project, *, accepts: bool) -> dict[str, Any]:
@@ -64,6 +65,8 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool) -> dict[str, 
         message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
         hint = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
         raise LedgerError.of("empty-ledger", message, help=hint)
+    if problem := key_problem(ledger):
+        project.warn(replace(problem, severity=Severity.WARNING))
     machines: dict[str, dict[str, Any]] = {}
 
     def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
@@ -140,7 +143,8 @@ def _machine_report(
                 accepted = _with_drift_accepted(entry, observed, names)
                 transaction.put.append(writer.credited(user, entry, accepted, transaction, changes=False))
         elif reason := _reason_not_probed(entry, answer):
-            report["not_probed"].append({**_describe_resource(entry), "reason": reason})
+            missed = reason in (SECRET, _RECORDED_AGAIN) or answer.has_missed(entry.key)
+            report["not_probed"].append({**_describe_resource(entry), "reason": reason, "missed": missed})
         else:
             report["unchanged"] += 1
     if accepts:
@@ -155,7 +159,7 @@ def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:
     if entry.key in answer.unprobed:
         return answer.unprobed[entry.key]
     if entry.version != answer.versions[entry.key]:
-        return "it has been recorded again in the meantime"
+        return _RECORDED_AGAIN
     applied, observed = entry.attributes or {}, answer.observed[entry.key] or {}
     watched = {name for claim in entry.claims for name in claim.watched if name in applied}
     if any(isinstance(applied[name], Unreadable) for name in watched):
@@ -197,9 +201,10 @@ def _document(
     reports = machines.values()
     replaced = any(report["status"] == "replaced" for name, report in machines.items() if name != CONTROLLER)
     totals = {name: sum(len(report[name]) for report in reports) for name in ("drifted", "not_probed")}
+    has_missed = any(resource["missed"] for report in reports for resource in report["not_probed"])
     return {
         "format_version": FORMAT_VERSION,
-        "complete": all(report["status"] in ("probed", "replaced") for report in reports),
+        "complete": not has_missed and all(report["status"] in ("probed", "replaced") for report in reports),
         "has_drift": replaced or bool(totals["drifted"] and not accepted),
         "accepted": accepted,
         "totals": {**totals, "unchanged": sum(report["unchanged"] for report in reports)},

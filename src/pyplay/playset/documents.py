@@ -131,6 +131,7 @@ def _member(member: Member, rollout_status: RolloutStatus, *, paused: bool) -> d
         "live_revision": live_revision or None,
         "live_commit": live_commit or None,
         "override": member.shown_override,
+        "rolled_back": member.has_returned,
         "orphans": list(member.orphans) if member.is_rolled_back else [],
         "removal": member.removal or None,
         "held": member.held or None,

@@ -22,7 +22,7 @@ from pyplay.inventory.load import load_inventory
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.locks import is_dead
 from pyplay.ledger.projects import project_name, project_root
-from pyplay.planning.record.opening import open_ledger
+from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.text_rules import load_playset_file
@@ -54,6 +54,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.inventory.model import Inventory
+    from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.endpoints import Endpoint
     from pyplay.playset.sync.events import Event
@@ -191,6 +192,7 @@ class Project:
 
     def read_rollouts(self) -> dict[str, Rollout]:
         """Return the stored rollout of each playset, and check the names of `--app`."""
+        check_workspace(self.ledger)
         rollouts = {name: store.read() for name, store in self.stores.items()}
         check_names(
             "application", self.request.app, {name for rollout in rollouts.values() for name in rollout.members}
@@ -231,6 +233,11 @@ class Project:
             warn=self.context.warn,
         )
         return ProcessJobs(setup, Children({**os.environ, "PYPLAY_WORKSPACE": self.ledger.workspace}), self.ledger)
+
+    def check_snapshot(self, playset: Playset, application: Application) -> None:
+        """Raise PlaysetError unless this checkout has the files of a revision, or git has them."""
+        if not application.commit:
+            self._snapshots(playset, self._repositories()).restore(application)
 
     def controller_of(self, playset: Playset) -> str | None:
         """Return the user and process id of the controller that is running the rollout of `playset`, or None."""

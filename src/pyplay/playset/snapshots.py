@@ -73,7 +73,8 @@ class Snapshots:
             self._take_from_git({**application.spec["playbook"], "revision": application.commit})
         if not directory.is_dir():
             message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory}"
-            raise PlaysetError.of("playset-snapshot", message, help="restore the playbook's files and sync")
+            hint = "use the checkout that synced that revision, or restore the playbook's files and sync"
+            raise PlaysetError.of("playset-snapshot", message, help=hint)
         return directory
 
     def _take_from_git(self, playbook: Mapping[str, str]) -> tuple[str, str]:

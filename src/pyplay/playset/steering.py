@@ -11,6 +11,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.planning.record.opening import check_workspace
 from pyplay.playset.compare import Action
 from pyplay.playset.project import Project, check_names
 from pyplay.playset.rollout.orders import Order
@@ -32,6 +33,7 @@ def adopt(project: Project, *, dry_run: bool) -> int:
 
     If another project has a playset of the same name, take over that playset, too.
     """
+    check_workspace(project.ledger)
     selected_names = project.request.app
     for result in project.reconcile_all():
         playset, store = result.playset, project.stores[result.playset.name]
@@ -58,6 +60,7 @@ def delete(project: Project, *, cascade: bool | None, dry_run: bool, auto_approv
 
     If resources would be destroyed, ask for confirmation first.
     """
+    check_workspace(project.ledger)
     request = project.request
     actions = {
         name: Action.DESTROY if playset.destroys(cascade=cascade) else Action.FORGET
@@ -96,6 +99,10 @@ def give_order(project: Project, verb: str, *, prune: bool, dry_run: bool) -> in
     for playset in playsets:
         order = getattr(Order(playset, time.time(), names, prune), verb)
         old = before[playset.name]
+        if verb == "rollback" and not project.controller_of(playset):  # a controller has its own snapshots
+            for member in order(old).members.values():
+                if member.is_rolled_back and not member.is_current:
+                    project.check_snapshot(playset, member.target)
         new = order(old) if dry_run else project.stores[playset.name].change(order)
         project.print_lines(Line(f"{playset.name}: {effect}") for effect in _describe_effects(old, new))
         if dry_run:

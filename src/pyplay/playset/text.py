@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.playset.compare import Action
-from pyplay.playset.rollout.state import DRIFT_UNKNOWN
+from pyplay.playset.rollout.state import DRIFT_UNKNOWN, Override
 from pyplay.playset.sync.events import Event, timestamp
 from pyplay.report.shown import join_names
 
@@ -135,6 +135,8 @@ def _application_lines(application: Document, width: int) -> Iterator[Line]:
     phase, health = application["phase"], application["health"]
     state = phase if phase == health else f"{phase}, {health}"
     override = f" ({application['override']})" * bool(application["override"])
+    if application["override"] == Override.ROLLED_BACK and not application["rolled_back"]:
+        override = " (rollback not done)"
     text = f"    {application['name']:<{width}}  {state}{override}  {revisions}  since {application['since']}"
     yield _line(text, health if phase == "Progressing" else phase)
     reason = application["reason"]

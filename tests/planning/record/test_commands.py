@@ -68,7 +68,7 @@ def test_planted_secrets_are_in_no_file(pyplay: Any) -> None:
     logged = set(re.findall(r"planted-\w+", (pyplay.root / "log").read_text().lower()))
     assert not logged
     blind = pyplay("drift", PYPLAY_KEY=KEY.upper())
-    assert (blind.code, "rendered: not probed (secret)" in blind.out, "/open" in blind.out) == (0, True, False)
+    assert (blind.code, "rendered: not probed (secret)" in blind.out, "/open" in blind.out) == (1, True, False)
 
 
 def test_a_plain_run_follows_moves_and_waits_for_no_lock(pyplay: Any) -> None:
@@ -86,7 +86,7 @@ def test_a_plain_run_follows_moves_and_waits_for_no_lock(pyplay: Any) -> None:
         assert ([claim.stack for claim in entry.claims], entry.version) == (["site.yml"], 2), "only the move writes"
 
 
-@pytest.mark.parametrize("listing", ["list", "runs"])
+@pytest.mark.parametrize("listing", ["list", "runs", "unlock"])
 def test_a_listing_says_that_its_workspace_does_not_exist(pyplay: Any, listing: str) -> None:
     done = pyplay("ledger", listing, "--workspace", "typo")
-    assert (done.code, done.out, "The workspace typo does not exist" in done.err) == (0, "", True)
+    assert (done.code, done.out, "the workspace typo does not exist" in done.err) == (1, "", True)

@@ -79,5 +79,5 @@ def test_a_refused_apply_does_not_own_what_somebody_else_made(pyplay, run):
 def test_a_destroy_that_finds_nothing_says_where_to_look(pyplay, run):
     pyplay.write({"shop/other.yml": "- {hosts: localhost, gather_facts: false}"})
     run("shop", "apply plays/site.yml other.yml --auto-approve")
-    assert "--stack plays/site.yml+other.yml" in run("shop", "destroy plays/site.yml --check").out
-    assert "the workspace stagin does not exist" in run("shop", "destroy other.yml --workspace stagin --check").out
+    assert "--stack plays/site.yml+other.yml" in run("shop", "destroy plays/site.yml --check").err
+    assert "the workspace stagin does not exist" in run("shop", "destroy other.yml --workspace stagin --check").err

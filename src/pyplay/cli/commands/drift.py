@@ -38,7 +38,7 @@ _BECOME_PASSWORDS = o.BECOME_PASSWORDS  # only the passwords: the ledger records
 def command(**params: Any) -> int:
     """Show resources that changed since they were applied. Needs no playbook, and changes no host.
 
-    Exits with 0 without drift, 2 with drift, and 1 if a host could not be checked.
+    Exits with 0 without drift, 2 with drift, and 1 if a host or a resource could not be checked.
     """
     return report_drift(params, accepts=params["accept"])
 

@@ -27,7 +27,7 @@ from pyplay.ledger.locks import describe
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
 from pyplay.planning.record import editing
-from pyplay.planning.record.opening import is_new_workspace, open_ledger
+from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import REQUEST_FIELDS
@@ -76,12 +76,6 @@ def _print_line(line: str) -> None:
     sys.stdout.write(one_line(line) + "\n")
 
 
-def _note_missing_workspace(ledger: Ledger) -> None:
-    if is_new_workspace(ledger):
-        note = f"The workspace {ledger.workspace} does not exist; `pyplay workspace list` shows all."
-        sys.stderr.write(one_line(note) + "\n")
-
-
 def _print_entries(verb: str, entries: Iterable[LedgerEntry]) -> None:
     for entry in entries:
         _print_line(f"{verb} {entry.shown}")
@@ -90,7 +84,7 @@ def _print_entries(verb: str, entries: Iterable[LedgerEntry]) -> None:
 @_subcommand("list", _JSON, OF_STACK, [click.argument("keys", nargs=-1, metavar="[KEY]...")])
 def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool) -> None:
     """List resources: whether they are owned, adopted or observed, and which stacks claim them."""
-    _note_missing_workspace(ledger)
+    check_workspace(ledger)
     stack = project.request.stack
     planned = [
         summary_of(entry) | {"status": "pending" if entry.pending else "intended"}
@@ -117,7 +111,7 @@ def show(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool
 @_subcommand("runs", _JSON, OF_STACK)
 def runs(project: Project, ledger: Ledger, *, as_json: bool) -> None:
     """List the recorded runs, oldest first."""
-    _note_missing_workspace(ledger)
+    check_workspace(ledger)
     for run in ledger.documents(RUN):
         body = run.body
         if project.request.stack in (None, body["stack"]):
@@ -200,7 +194,8 @@ def push(project: Project, ledger: Ledger, *, file: IO[bytes], force: bool) -> N
 @_subcommand("unlock", [click.argument("holder_id", required=False, metavar="[ID]")])
 def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
     """Release the locks of a dead process. Without an ID, list the lock holders."""
-    locks = ledger.locks()
+    if not (locks := ledger.locks()):  # a first apply takes its locks before it creates the workspace
+        check_workspace(ledger)
     holders = sorted({holder.id for holder in locks.values()})
     if holder_id is None:
         for held_by in holders:

@@ -15,6 +15,7 @@ import click
 import yaml
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.record.opening import check_workspace
 from pyplay.planning.render.plan_text import PlanText, pluralize
 from pyplay.playset.documents import (
     application_document,
@@ -113,6 +114,7 @@ def status(project: Project, *, watch: bool, no_refresh: bool) -> int:
 
     With `--watch`, print it again after each change. On a terminal, the new status replaces the old one.
     """
+    check_workspace(project.ledger)
     last_documents, compared_at, inputs = None, 0.0, None
     changes: dict[str, Record] = {}
     while True:
@@ -129,7 +131,7 @@ def status(project: Project, *, watch: bool, no_refresh: bool) -> int:
         if documents != last_documents:
             _show_status(project, last_documents := documents, watch=watch)
         if not watch:
-            return 0
+            return int(not no_refresh and any(change.get("sync_error") for change in changes.values()))
         time.sleep(1)
 
 

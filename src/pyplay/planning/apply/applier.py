@@ -170,7 +170,7 @@ class Applier(Observer):
             # The old resource is removed later, if at all, so count only the change to the new resource.
             removes_later = step.replacement and step.replacement.change is Change.CREATE_THEN_REMOVE
             self.changes.update(
-                resource.change if removes_later else step.change_of(resource)
+                resource.change if removes_later else _outcome_of(step, resource)
                 for resource in step.resources
                 if not self._is_duplicate(result.host, step, resource)
             )
@@ -259,6 +259,12 @@ def _has_acted(task: Task, result: TaskResult, step: Step) -> bool:
         return False
     is_declared = task.changed_when and step.address == task.address and traits_of(task.resolved_action).may_manage
     return not is_declared or any(call.changed for call in step.calls)
+
+
+def _outcome_of(step: Step, resource: Resource) -> Change:
+    """Return what has happened to a resource. A replacement whose new resource was not made is only a removal."""
+    change = step.change_of(resource)
+    return Change.REMOVE if change is Change.REPLACE and resource.after is None else change
 
 
 def _is_failed_trigger(task: Task, step: Step) -> bool:

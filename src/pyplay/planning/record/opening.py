@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic
+from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import (
@@ -91,6 +92,13 @@ def _moves(project: Project) -> list[Move]:
 def is_new_workspace(ledger: Ledger) -> bool:
     """Whether the next write creates a workspace that the user has named, perhaps by mistake."""
     return ledger.workspace != "default" and not ledger.lineage()
+
+
+def check_workspace(ledger: Ledger) -> None:
+    """Raise LedgerError if the user has named a workspace that does not exist."""
+    if is_new_workspace(ledger):
+        hint = did_you_mean(ledger.workspace, ledger.workspaces()) or "`pyplay workspace list` shows all"
+        raise LedgerError.of("empty-ledger", f"the workspace {ledger.workspace} does not exist", help=hint)
 
 
 def stack_of(project: Project) -> str:

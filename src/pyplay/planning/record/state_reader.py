@@ -41,6 +41,7 @@ if TYPE_CHECKING:
 SECRET = "secret"  # noqa: S105  # a reason, not a password
 _ITSELF = "its task would change it"
 _ONLY_A_PLAN = "only a plan can tell whether its task would change it"
+_NOT_REPORTED = "its module does not report it"
 _OTHER_MACHINE = "another machine has reported it"
 
 
@@ -64,6 +65,10 @@ class MachineState:
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
+
+    def has_missed(self, key: Key) -> bool:
+        """Whether a resource was not read, although its kind can be read without a playbook."""
+        return key not in self.observed and self.unprobed.get(key) not in (_ONLY_A_PLAN, _NOT_REPORTED)
 
 
 def deciding_claim(entry: LedgerEntry, stack: str | None) -> Claim | None:
@@ -254,7 +259,7 @@ class StateReader:
 def _add_probe_result(key: Key, probe: Mapping[ResourceId, Resource] | str, answer: MachineState) -> None:
     resource = None if isinstance(probe, str) else probe.get(key.id)
     if resource is None:
-        answer.unprobed[key] = probe if isinstance(probe, str) else "its module does not report it"
+        answer.unprobed[key] = probe if isinstance(probe, str) else _NOT_REPORTED
         return
     answer.observed[key] = resource.before
     if resource.changes and not resource.moving:

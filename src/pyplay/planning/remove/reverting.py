@@ -11,19 +11,16 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.inventory.patterns import select_names
 from pyplay.ledger.documents import MOVES, RUN
-from pyplay.ledger.errors import StaleError
+from pyplay.ledger.errors import LedgerError, StaleError
 from pyplay.ledger.locks import scope_lock
-from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.moves import Move, apply_moves, move_change
 from pyplay.planning.model.basis import stale_reasons
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Basis, Plan
-from pyplay.planning.record.opening import check_stack, is_new_workspace, locks_of, open_ledger, project_of, stack_of
+from pyplay.planning.record.opening import check_stack, check_workspace, locks_of, open_ledger, project_of, stack_of
 from pyplay.planning.record.pending_handlers import read_pending, write_pending
 from pyplay.planning.record.protection import RULE, check_removals, refuse
-from pyplay.planning.record.recovery import recover
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import PlannedResources, decide, describe
 from pyplay.planning.remove.notifying import naming_handlers
@@ -32,13 +29,14 @@ from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.runs import RunUndo, check_can_be_undone, check_own_run, find_run
 from pyplay.planning.remove.selection import Selection
 from pyplay.planning.remove.stack_notes import stack_notes
+from pyplay.planning.remove.unfinished import settle_applies, unsettled
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document
 from pyplay.planning.render.removals_text import totals_text, write_removals
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
-from pyplay.report.shown import printable
+from pyplay.report.shown import join_names, printable
 from pyplay.run.opening import open_quietly
 from pyplay.run.remembering import Remembering
 from pyplay.startup.dataclass import replace
@@ -64,12 +62,15 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
         with _destroying(remover, stack, project_of(project), locks=not request.check) as removals:
             notes = list(stack_notes(project, ledger, stack, removals))
             if not ledger.scopes(stack):
-                for line in (_nothing_to_destroy(ledger, stack), *notes):
+                for line in (_nothing_to_destroy(stack), *notes):
                     remover.print_line(line)
-                return history.ended(0)
+                return history.ended(_report_unsettled(remover, stack))
             probed = with_actions(naming_handlers(remover.probe(remover.spare_shared(removals), diff=request.diff)))
             code = _confirm(remover, probed, "destroy", notes, ask=not auto_approve)
-            return _ended(history, _carry_out_destroy(remover, probed, stack) if code is None else code)
+            if code is None:
+                code = _carry_out_destroy(remover, probed, stack)
+            unsettled_code = _report_unsettled(remover, stack)
+            return _ended(history, code or unsettled_code)
 
 
 @contextmanager
@@ -80,7 +81,8 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
     """
     project, ledger = remover.project, remover.ledger
     check_stack(project, ledger, stack, owner)
-    _recover(project, ledger, stack)
+    settle_applies(project, ledger, stack, waits=locks)
+    _check_was_applied(ledger, stack)
     selection = Selection(ledger, stack, project.request.only)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
@@ -102,16 +104,21 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
         yield removals
 
 
-def _nothing_to_destroy(ledger: Ledger, stack: str) -> str:
-    """Return the message for a stack without resources."""
-    if is_new_workspace(ledger):
-        return (
-            f"Nothing to destroy: the workspace {ledger.workspace} does not exist; `pyplay workspace list` shows all."
-        )
-    others = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)} - {stack})
-    joint = next((name for name in others if set(name.split("+")) & set(stack.split("+"))), None)
-    hint = f"it was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, others)
-    return f"Nothing to destroy: the ledger has no resources for the stack {stack}{f'; {hint}' if hint else '.'}"
+def _check_was_applied(ledger: Ledger, stack: str) -> None:
+    """Raise LedgerError if the ledger knows nothing of `stack`. A job that destroys the wrong name must not pass."""
+    check_workspace(ledger)
+    if ledger.scopes(stack) or stack in (
+        known := sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)})
+    ):
+        return
+    joint = next((name for name in known if set(name.split("+")) & set(stack.split("+"))), None)
+    hint = f"it was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, known)
+    message = f"the ledger {ledger.database.shown} has no record of the stack {stack}"
+    raise LedgerError.of("empty-ledger", message, help=hint or "check --stack, --workspace and the current directory")
+
+
+def _nothing_to_destroy(stack: str) -> str:
+    return f"Nothing to destroy: the ledger has no resources for the stack {stack}."
 
 
 def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
@@ -142,7 +149,8 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
         stack = apply_moves(run.body["stack"], "stack", moves)
         if name == "last":
             check_own_run(project, ledger, run, stack)
-        _recover(project, ledger, stack)  # only then are the changes of an interrupted run known
+        settle_applies(project, ledger, stack, waits=not request.check)
+        run = ledger.document(RUN, run.name)  # it may have ended meanwhile
         check_can_be_undone(ledger, run, is_last=name == "last")
         changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         remover = Remover(project, console, ledger, changes.entry_after_undo)
@@ -167,7 +175,10 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
             ]
             probed = with_actions(naming_handlers(probed), undoing=True)
             code = _confirm(remover, probed, "undo", ask=not auto_approve)
-            return _ended(history, _remove(remover, probed, stack, "undo", run.name) if code is None else code)
+            if code is None:
+                code = _remove(remover, probed, stack, "undo", run.name)
+            unsettled_code = _report_unsettled(remover, stack, run.name)
+            return _ended(history, code or unsettled_code)
 
 
 @contextmanager
@@ -187,12 +198,15 @@ def _ended(history: Remembering, code: int) -> int:
     return history.ended(code, "declined" if code == _DECLINED else "")
 
 
-def _recover(project: Project, ledger: Ledger, stack: str) -> None:
-    """Settle what interrupted applies left open. Hosts that this command does not affect must not hold it up."""
-    if limit := project.options.limit:
-        recover(project, ledger, select_names(project.inventory, ["all", CONTROLLER], limit=limit))
-    else:
-        recover(project, ledger, ledger.scopes(stack), stack)
+def _report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
+    """Name what an unfinished apply of `stack`, or only `run`, may have left behind, and return the exit code."""
+    entries = [entry for entry in unsettled(remover.project, remover.ledger, stack) if run in ("", entry.run)]
+    if not entries:
+        return 0
+    names = join_names([f"{describe(entry)} on {entry.key.scope}" for entry in entries])
+    remover.print_line(f"Not reverted, because the outcome of an apply is unknown: {names}.")
+    remover.print_line("Repeat this command when that apply has ended and the host answers.")
+    return FAILED
 
 
 @contextmanager
@@ -261,7 +275,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
         stack, remover = stack_of(project), Remover(project, console, ledger)
         with _destroying(remover, stack, project_of(project), locks=False) as decided:
             removals = remover.probe(remover.spare_shared(decided), diff=True)
-        notes = remover.notes() if ledger.scopes(stack) else (_nothing_to_destroy(ledger, stack),)
+        notes = remover.notes() if ledger.scopes(stack) else (_nothing_to_destroy(stack),)
         notes += tuple(stack_notes(project, ledger, stack, decided))
         basis = Basis(
             lineage=ledger.lineage(),
@@ -286,7 +300,9 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
         with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
             current = with_actions(remover.probe(remover.spare_shared(decided)))
             _refuse(_differences(plan.orphans.removals, current))
-            return _carry_out_destroy(remover, plan.orphans.removals, basis.stack)
+            return _carry_out_destroy(remover, plan.orphans.removals, basis.stack) or _report_unsettled(
+                remover, basis.stack
+            )
 
 
 def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:

@@ -149,5 +149,7 @@ class RunUndo:
             previous = LedgerEntry(key=entry.key, attributes=first.before)
         else:
             others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
-            claims = (*others, *previous.claims) or entry.claims  # the task may have been renamed in that run
+            standing = {other.claimant for other in others}
+            restored = (old for old in previous.claims if old.claimant not in standing)
+            claims = (*others, *restored) or entry.claims  # 0.3.0 did not record the claim of a task that was renamed
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=entry.secret)

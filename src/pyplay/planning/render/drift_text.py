@@ -65,7 +65,8 @@ def _summary(document: JsonObject) -> str:
     probed = pluralize(statuses.pop("probed", 0), "host")
     counts = ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count)
     others = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items())
-    start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else "No drift on"
+    calm = "No drift on" if document["complete"] else "The check is incomplete. Looked at"
+    start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else calm
     summary = f"{start} {probed}: {counts or 'nothing found'}.{others and f' Not compared: {others}.'}"
     is_accepted = totals["drifted"] and document["accepted"]
     return summary + (" Accepted: the ledger now records the current state." if is_accepted else "")

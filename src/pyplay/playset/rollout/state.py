@@ -166,6 +166,11 @@ class Member:
         return self.override is Override.ROLLED_BACK
 
     @property
+    def has_returned(self) -> bool:
+        """Whether a rollback has not only been ordered, but has reached the hosts."""
+        return self.shown_override is Override.ROLLED_BACK and self.is_current and self.synced_at is not None
+
+    @property
     def shown_override(self) -> Override | None:
         """The override as users see it. An application that never got the bad revision was not rolled back."""
         return Override.ABORTED if self.is_rolled_back and not self.was_reverted else self.override

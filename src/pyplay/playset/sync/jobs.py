@@ -79,6 +79,8 @@ class ProcessJobs:
     def preview_destroy(self, playset: Playset, application: Application) -> dict[str, Any]:
         """Return `{"removals": lines}` with what destroying `application` would do to its hosts, or `{"error": …}`."""
         try:
+            if not has_resources(self._ledger, application.name):
+                return {"removals": ["Nothing to destroy."]}
             with self._commands(playset, application, "plan") as commands:
                 return {"removals": commands.preview_destroy()}
         except (CommandError, AuthorError, OSError) as error:
