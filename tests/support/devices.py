@@ -13,7 +13,7 @@ import asyncssh
 from network import switches
 
 COLLECTIONS = os.environ.get("PYPLAY_NETWORK_COLLECTIONS", "")
-"""A directory with `ansible_collections`: ansible.netcommon, ansible.utils, cisco.ios and frr.frr."""
+"""A directory with `ansible_collections`. `.ci/run` names those that the tests need."""
 
 
 class Switch(switches.Switch):
@@ -22,6 +22,7 @@ class Switch(switches.Switch):
     def __init__(self, name):
         super().__init__(name)
         self.logins, self.heard, self.answers = 0, [], {}
+        self.writes = []  # of the stand-ins in `vendors`
 
 
 class Shell(switches.Shell):
@@ -86,6 +87,7 @@ class Rack:
             "become_method": "enable",
             "become_password": switches.ENABLE_PASSWORD,
             "host_key_checking": False,
+            "buffer_read_timeout": 0.001,  # the silence after each prompt
             "ssh_common_args": "-F none -o UserKnownHostsFile=/dev/null",
         }
         self.describe(name, **usual | variables)

@@ -28,7 +28,7 @@ _PACKAGES = (
     "actions cli connection config content contract engine executor graph history inventory ledger planning playbook plugins report"
     " resume run shipping source tasks templating variables"
 )
-_NOT_FOR_IMPORT = {"netconf", "match_process", "postgres", "cluster"}  # a script; extras
+_NOT_FOR_IMPORT = {"netconf", "rpcs", "match_process", "postgres", "cluster"}  # a script; extras
 _lock = threading.Lock()
 
 

@@ -95,7 +95,7 @@ def _serve(verb: str, descriptor: int) -> int:
         own = {field: options.pop(name) for name, field in names.items() if name in options}
         code = resume(ResumeRequest(run=run, overrides=options, **own), caller)
     else:
-        choices = {name: options.pop(name, False) for name in ("strict", "allow_newer")}
+        choices = {name: options.pop(name, False) for name in ("strict", "allow_newer", "allow_unplanned_commands")}
         (path,) = options.pop("playbooks")
         code = flow.apply(flow.ApplyRequest(plan_file=path, overrides=options, **choices), caller)
     events.send("end", code=code, hosts=events.hosts)

@@ -162,4 +162,5 @@ class ApplyOptions(CommonOptions, total=False):
 
     strict: bool
     allow_newer: bool
+    allow_unplanned_commands: bool
     lock_timeout: float

@@ -60,6 +60,7 @@ class ItemResult:
     action: str = ""  # the full name of the module that ran; if empty, use the task's action
     index: int = 0  # the item's position in its loop
     in_doubt: bool = False  # it was sent to the host, and its answer has not come
+    uncommitted: dict[str, bool] | None = None  # see `TaskResult`
 
 
 class JobState(Enum):
@@ -147,6 +148,8 @@ class TaskResult:
         in_doubt: Whether the task was sent to the host, and its answer has not come. In a loop, this is about the items
             that have no `ItemResult`.
         rescued: Whether a `rescue` handles the failure. The engine sets it.
+        uncommitted: By session with a network device, whether the task has left something there that ends with the
+            session, such as a lock. False means that nothing of earlier tasks is left either.
     """
 
     host: str
@@ -184,6 +187,7 @@ class TaskResult:
     check_mode: bool = False  # whether every item that reports a change ran in check mode
     in_doubt: bool = False
     rescued: bool = False
+    uncommitted: dict[str, bool] | None = None
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""

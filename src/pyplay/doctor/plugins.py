@@ -64,7 +64,12 @@ class PluginCheck:
         if kind == "network_cli" and not isinstance(name, str):
             hint = "set it to a name such as cisco.ios.ios"
             self._findings.add("blocker", "the connection network_cli needs ansible_network_os", place, hint)
-        elif kind in ("network_cli", "httpapi"):  # netconf has a default for unknown names
+        elif kind == "netconf":
+            # A platform without a netconf plugin gets the default one, so only a missing collection is a fault.
+            collection = name.rpartition(".")[0] if isinstance(name, str) else ""
+            if "." in collection and not self._project.collections.find(collection):
+                self.named(kind, name, place)
+        else:
             self.named("terminal" if kind == "network_cli" else kind, name, place)
 
     def libraries(self, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> None:

@@ -64,6 +64,7 @@ class ApplyRequest:
     auto_approve: bool = False
     strict: bool = False
     allow_newer: bool = False
+    allow_unplanned_commands: bool = False
 
 
 def plan(request: PlanRequest, caller: Caller) -> tuple[JsonObject, Console]:
@@ -214,6 +215,7 @@ def carry_out(
     options = ApplyOptions(
         strict=request.strict,
         allow_newer=request.allow_newer,
+        allow_unplanned_commands=request.allow_unplanned_commands,
         no_refresh=run.no_refresh,
         planned_at=proposal.snapshot.began.timestamp(),
     )

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.resume.configuration import Configuration
     from pyplay.run.project import Project
 
-FORMAT = 2
+FORMAT = 3
 """Raise this whenever a stored class changes, including the results of `contract.messages`."""
 _HEADER = re.compile(rb"pyplay checkpoint (\d{1,9})\n")
 _PURPOSE = "checkpoint"
@@ -88,10 +88,10 @@ class Stop:
 
     Attributes:
         description: Where it stopped, such as `failed at 'Install'`.
-        places: The tasks that failed or were running. Only the graph strategy can leave several.
+        places: The tasks that failed or were running, and those whose work was `uncommitted`.
         unstarted: The addresses of the tasks that the graph strategy had left for later, in favour of following ones.
         pending: Its pending handlers; see `pending_handlers`.
-        uncertainties: What is not known about tasks other than the `places`.
+        uncertainties: Why further tasks would run again, besides those that failed or were running.
         has_recovered: Whether tasks of `rescue` or `always` ran after the failure.
         run: The id of the run in which the host was last looked at, if that is not the checkpoint's own.
     """

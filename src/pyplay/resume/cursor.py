@@ -75,6 +75,10 @@ class Cursor:
         """Whether the host has a step for the task with this `key`, replayed or not."""
         return key in self._remaining
 
+    def was_in_doubt(self, key: StepKey) -> bool:
+        """Whether the stopped run may have done part of the task with this `key`. `--from` does not change that."""
+        return self.stop is not None and any(place.doubt and place.key == key for place in self.stop.places)
+
     def take(self, key: StepKey, task: Task) -> int:
         """Return the index of the step that answers `task`."""
         index = self._remaining[key].popleft()

@@ -53,11 +53,12 @@ class SentTask:
         loop: How far its loop has come. Once the task has succeeded, only an include keeps it.
         answered: The positions of the items that have ended in this run.
         doubt: See `checkpoint.Step`.
+        uncommitted: See `TaskResult`.
     """
 
     __slots__ = (
         "answered", "batch", "doubt", "ended", "has_failed", "is_failing", "is_guarded", "is_recovering", "loop",
-        "outcome", "task",
+        "outcome", "task", "uncommitted",
     )  # fmt: skip
 
     def __init__(self, task: Task, batch: int, flags: tuple[bool, bool, bool]) -> None:
@@ -67,6 +68,7 @@ class SentTask:
         self.loop: LoopProgress | None = None
         self.answered: set[int] | None = None
         self.doubt: Doubt = ""
+        self.uncommitted: dict[str, bool] = {}
 
     def leave_unanswered(self, doubt: Doubt, begun: int | None = None) -> None:
         """Record that no further answer will come. `begun` is as in `StoppedTask`."""
@@ -258,6 +260,7 @@ class ProgressJournal:
             return
         loop = entry.loop
         entry.answered.add(item.index)
+        entry.uncommitted |= item.uncommitted or {}
         if item.in_doubt:
             loop.in_doubt.add(item.index)
             entry.doubt = "unknown"
@@ -281,6 +284,7 @@ class ProgressJournal:
             entry = entries[-1]
         entry.outcome = result if _is_needed_whole(result) else (result.changed, result.skipped, result.notify)
         entry.ended = time.time()
+        entry.uncommitted |= result.uncommitted or {}
         entry.has_failed, entry.loop = has_failed, entry.loop if has_failed or result.includes else None
         if result.in_doubt and has_failed:
             entry.leave_unanswered("unknown")

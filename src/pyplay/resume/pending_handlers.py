@@ -60,7 +60,7 @@ class PendingHandlers:
     ) -> None:
         self._observer, self._save, self._on_run = observer, save, on_run
         self._including: dict[str, Task] = {}  # by host, the handler whose included tasks are running
-        self._sharers: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
+        self._run_once_hosts: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
         # Handlers from earlier runs that this run has not notified yet.
         self._carried_over: dict[str, dict[str, str]] = {}
         self._pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
@@ -128,8 +128,9 @@ class PendingHandlers:
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
     ) -> None:
         """Notify the pending handlers that are due at this task."""
-        for host in hosts if self._including else ():
-            self._end_include(iterator, host)
+        if self._including:
+            for host in hosts:
+                self._end_include(iterator, host)
         for host in filter(self._carried_over.get, hosts):
             named = {handler_key(handler): handler for handler in handlers if isinstance(handler, Task)}
             for name, notifier in list(self._carried_over[host].items()):
@@ -156,14 +157,14 @@ class PendingHandlers:
                 self._including[host] = task
             else:
                 self._remove(host, task)
-            self.served(task, [each for each in self._sharers.pop(task.id, ()) if each != host])
+            self.mark_run_once_done(task, [each for each in self._run_once_hosts.pop(task.id, ()) if each != host])
 
     def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
         """Remember the `hosts` for which one of them runs `task`."""
-        self._sharers[task.id] = hosts
+        self._run_once_hosts[task.id] = hosts
         return self._observer.run_once_host(task, hosts)
 
-    def served(self, handler: Task, hosts: Iterable[str]) -> None:
+    def mark_run_once_done(self, handler: Task, hosts: Iterable[str]) -> None:
         """Record that another host has run the `run_once` handler for `hosts`."""
         for host in hosts:
             self._remove(host, handler)

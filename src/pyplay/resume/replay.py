@@ -25,7 +25,7 @@ from pyplay.resume.journal import ProgressJournal, may_report_change
 from pyplay.resume.pending_handlers import handler_key, name_digest
 from pyplay.resume.quiet import QuietReporter, QuietStats
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.tasks.finished_items import FinishedItems, ResumedRound
+from pyplay.tasks.finished_items import FinishedItems, RepeatedWork, ResumedRound
 from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.loops import evaluate_loop, has_loop
 from pyplay.templating.syntax import is_template
@@ -232,7 +232,9 @@ class Replay(ProgressJournal):
         super().run_once_host(task, [host for host in hosts if not self.is_held(host)] or [chosen])
         if self._cursor(chosen).has_step(key):  # as a handler, it has answered what was notified before the stop
             live = filter(self._is_live, hosts)
-            self.pending.served(task, [host for host in live if handler_key(task) in self._pending_of(host)])
+            self.pending.mark_run_once_done(
+                task, [host for host in live if handler_key(task) in self._pending_of(host)]
+            )
         for host in hosts if self._cursor(chosen).has_step(key) else ():
             if not self._cursor(host).has_step(key):
                 self._cursor(host).places.pop(key, None)  # another host has run it while this one was held
@@ -335,6 +337,9 @@ class Replay(ProgressJournal):
             elif is_done:
                 rounds[host] = None
                 self._pool.answers.append(self._done_result(host, task))
+        for host in work.hosts:
+            if host not in rounds and self._cursor(host).was_in_doubt(self._key(task)):
+                rounds[host] = ResumedRound(task.id, (host,), work.position, RepeatedWork())
         others = tuple(host for host in work.hosts if host not in rounds)
         return [*filter(None, rounds.values()), *([replace(work, hosts=others)] if others else ())]
 

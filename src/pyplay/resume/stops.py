@@ -21,6 +21,7 @@ from pyplay.resume.fingerprints import Fingerprints, environment_digests, includ
 from pyplay.resume.journal import may_report_change, names_set_by, some_of
 from pyplay.resume.replay import Replay
 from pyplay.resume.routes import delegates_of, routes_of
+from pyplay.resume.uncommitted import reopen_uncommitted
 from pyplay.source import inputs
 from pyplay.startup.dataclass import replace
 
@@ -150,11 +151,14 @@ class _Maker:
             has_recovered = has_recovered or any(entry.task in cleanup for entry in kept)
             kept = [entry for entry in kept if entry.task not in cleanup]
             places = [e for e in kept if e in places or (e.has_failed and staged.get(e.task) in units)]
-        self._places[host], self._kept[host] = places, [entry for entry in kept if entry not in places]
+        lost = reopen_uncommitted(kept, places)
+        self._places[host] = [entry for entry in kept if entry in places or entry in lost]
+        self._kept[host] = [entry for entry in kept if entry not in self._places[host]]
         unanswered = [entry for entry in entries if entry.doubt and entry not in self._kept[host]]
         uncertainties = [
             f"the outcome of '{entry.task.label}' is unknown" for entry in unanswered if entry not in places
         ]
+        uncertainties += [f"the uncommitted work of '{entry.task.label}' has ended with its session" for entry in lost]
         self._complete_notifications(host, unanswered)
         description = upcoming or "failed"
         if places:

@@ -65,6 +65,7 @@ class CallStatus:
     sent: int = 0  # bytes of the blob that is being sent, or was sent last
     blob_size: int = 0
     received: int = 0  # bytes that the module has streamed
+    uncommitted: dict[str, bool] | None = None  # see `TaskResult`
 
 
 def with_running_command(error: HostUnreachable) -> HostUnreachable:

@@ -9,15 +9,23 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.item_run import ItemOutcome
 from pyplay.tasks.keywords import notifications_of
-from pyplay.tasks.task_run import TaskGate
+from pyplay.tasks.task_run import NO_GATE, TaskGate
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Container, Mapping
 
     from pyplay.contract.loop_progress import LoopProgress
     from pyplay.contract.messages import ItemResult
     from pyplay.tasks.loops import Loop
     from pyplay.tasks.task_run import Outcomes, TaskRun
+
+
+class RepeatedWork(TaskGate):
+    """The gate of a task or item that the stopped run may have carried out in part. Network devices look for it."""
+
+    def items(self, run: TaskRun, loop: Loop) -> Outcomes:
+        """Run all items of `loop`, any of which may be the one in doubt."""
+        return _items(run, loop, {}, range(len(loop.items)))
 
 
 class FinishedItems(TaskGate):
@@ -36,10 +44,11 @@ class FinishedItems(TaskGate):
             run.outcomes.append(ItemOutcome({}, halts=True))  # nothing has failed that a `rescue` could mend
             message = "the list of this loop has changed, and it is unclear which items are finished; none was run"
             raise AuthorError.of("resume-loop", message, run.task.origin, help="resume with --yes to go on anyway")
-        return _items(run, loop, self._progress.carried_over(digests).finished)
+        progress = self._progress.carried_over(digests)
+        return _items(run, loop, progress.finished, progress.in_doubt)
 
 
-async def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult]) -> Outcomes:
+async def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult], in_doubt: Container[int]) -> Outcomes:
     has_run = False
     for position, item_vars in enumerate(loop.variables()):
         if position in finished:
@@ -48,7 +57,7 @@ async def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult]) -
         if has_run:
             await run.pause()
         has_run = True
-        yield item_vars, await run.run_item(item_vars)
+        yield item_vars, await run.run_item(item_vars, RepeatedWork() if position in in_doubt else NO_GATE)
 
 
 async def _outcome_of(item: ItemResult, run: TaskRun, item_vars: dict[str, Any]) -> ItemOutcome:
@@ -76,4 +85,4 @@ async def _outcome_of(item: ItemResult, run: TaskRun, item_vars: dict[str, Any])
 class ResumedRound(Round):
     """A round for one host, whose task runs through `gate`."""
 
-    gate: FinishedItems
+    gate: FinishedItems | RepeatedWork

@@ -279,9 +279,9 @@ class TaskRun:
                 self._hooks.item_ended()
                 if self.context.options.reports_activity:
                     self.context.emit(Activity(self.host, self.task.id, "items", len(results), len(loop.items)))
-                in_doubt = _is_in_doubt(ended, self._sent.pop(id(item_vars), []))
+                sent = self._sent.pop(id(item_vars), [])
                 if ended.include is None and self._hooks.is_live and not ended.was_reported:
-                    self._emit(ended, label, in_doubt=in_doubt)
+                    self._emit(ended, label, sent=sent)
                 self._reported += 1
                 if stop:
                     break
@@ -335,7 +335,9 @@ class TaskRun:
         self._sent[id(item_vars)] = item.sent
         return self._hooks.run_item(item)
 
-    def _emit(self, ended: ItemOutcome, label: Any, *, retry: bool = False, in_doubt: bool = False) -> None:
+    def _emit(
+        self, ended: ItemOutcome, label: Any, *, retry: bool = False, sent: list[CallStatus] | None = None
+    ) -> None:
         self.context.emit(
             ItemResult(
                 host=self.host,
@@ -350,7 +352,8 @@ class TaskRun:
                 diff=ended.diff,
                 action=ended.action,
                 index=self._reported,
-                in_doubt=in_doubt,
+                in_doubt=sent is not None and _is_in_doubt(ended, sent),
+                uncommitted=_uncommitted(sent or []),
             )
         )
 
@@ -440,6 +443,7 @@ class TaskRun:
             touched=self._touched(changed, private=private) if changed else (),
             check_mode=bool(changed) and all(ended.check_mode for ended in changed),
             in_doubt=any(_is_in_doubt(merged, sent) for sent in self._sent.values()),
+            uncommitted=_uncommitted([status for sent in self._sent.values() for status in sent]),
         )
         if self.templates:
             finished = await self._with_projections(finished, result)
@@ -557,6 +561,10 @@ class RunMode:
 
 
 PLAIN_MODE = RunMode()
+
+
+def _uncommitted(sent: list[CallStatus]) -> dict[str, bool] | None:
+    return {session: is_left for status in sent for session, is_left in (status.uncommitted or {}).items()} or None
 
 
 def _is_in_doubt(ended: ItemOutcome, sent: list[CallStatus]) -> bool:

@@ -1,4 +1,4 @@
-"""A plan changes neither a device nor its backups, and an apply tells what it sends beyond the plan."""
+"""A plan changes neither a device nor its backups, and an apply sends nothing beyond the plan."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from contextlib import suppress
 import pytest
 from devices import Shell
 
-from pyplay.plugins.network.probing import only_shows
+from pyplay.plugins.network.commands import only_shows
 
 
 @pytest.mark.parametrize(
@@ -124,18 +124,14 @@ def test_a_plan_shows_the_commands_of_a_module_whose_diff_is_against_something_e
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("task", "afterwards"),
-    [
-        ("ios_config: {backup: true, backup_options: {filename: a}}", "Nothing to do"),
-        ("ansible.netcommon.cli_backup: {filename: a}", "1 action"),  # it has no check mode
-    ],
+    "task", ["ios_config: {backup: true, backup_options: {filename: a}}", "ansible.netcommon.cli_backup: {filename: a}"]
 )
-def test_a_named_backup_is_planned_unless_it_is_known_to_be_current(rack, task, afterwards):
+def test_a_named_backup_is_planned_unless_it_is_known_to_be_current(rack, task):
     rack.add()
     rack.write(f"- {{{task}, notify: keep}}", handlers=[{"name": "keep", "command": "cp backup/a kept"}])
     rack.run("apply", "site.yml", "--auto-approve")
     assert "hostname sw1" in (rack.pyplay.root / "kept").read_text()
-    assert afterwards in rack.run("plan", "site.yml")
+    assert "Nothing to do" in rack.run("plan", "site.yml")
 
 
 @pytest.mark.long
@@ -185,16 +181,17 @@ def test_only_the_apply_replaces_a_named_backup(rack):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("strict", [False, True])
-def test_commands_that_an_earlier_task_makes_necessary_are_named_or_stop_a_strict_apply(rack, strict):
+@pytest.mark.parametrize("is_allowed", [False, True])
+def test_commands_that_an_earlier_task_makes_necessary_are_sent_only_on_request(rack, is_allowed):
     switch = rack.add()
     rack.write("""
         - cisco.ios.ios_config: {lines: [shutdown], parents: interface GigabitEthernet1}
         - cisco.ios.ios_interfaces: {config: [{name: GigabitEthernet1, enabled: true}]}
     """)
     rack.run("plan", "site.yml", "-o", "site.plan")
-    assert "no shutdown" in rack.run("apply", "site.plan", *["--strict"] * strict, code=6 * strict)
-    assert ("no shutdown" in switch.heard) is not strict
+    options = ["--allow-unplanned-commands"] * is_allowed
+    assert "no shutdown" in rack.run("apply", "site.plan", *options, code=0 if is_allowed else 6)
+    assert ("no shutdown" in switch.heard) is is_allowed
 
 
 @pytest.mark.long

@@ -21,6 +21,11 @@ APPLY_OPTIONS = (
         help="Also stop a host when a step that depends on earlier changes differs from the plan.",
     ),
     o.option("--allow-newer", is_flag=True, help="Accept versions and commits that are newer than the planned ones."),
+    o.option(
+        "--allow-unplanned-commands",
+        is_flag=True,
+        help="Send a network device the commands that become necessary during the apply.",
+    ),
     *o.LIVE,
 )
 _OVERRIDABLE = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"})
@@ -38,7 +43,8 @@ def command(**params: Any) -> int:
     from pyplay.planning.file.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
-    paths, choices = params["playbooks"], {name: params[name] for name in ("auto_approve", "strict", "allow_newer")}
+    paths = params["playbooks"]
+    choices = {name: params[name] for name in ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands")}
     if not any(map(is_plan_file, paths)):
         return flow.apply(flow.ApplyRequest(run=o.request(params), **choices), o.caller(params))
     if len(paths) > 1:

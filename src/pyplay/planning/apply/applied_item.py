@@ -20,7 +20,7 @@ from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.resources.model import ResourceId, text_digest
 from pyplay.planning.apply.deviations import difference_line
-from pyplay.planning.apply.device_commands import changed_commands, configures_device, noting_unplanned
+from pyplay.planning.apply.device_commands import DeviceCheck
 from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
 from pyplay.planning.apply.rereads import ReadTrail, Reread, explanation, reread_of, source_of
 from pyplay.planning.model.removals import RemovalAnswer, Status
@@ -65,12 +65,14 @@ class ApplyOptions:
     Attributes:
         strict: Check unsettled steps as fully as settled ones.
         allow_newer: Accept different *moving* values, which change by themselves, such as a package's latest version.
+        allow_unplanned_commands: Let a network device get commands that its plan did not show.
         no_refresh: Skip settled steps that change nothing, instead of checking them on the host again.
         planned_at: When the plan was made, in seconds since the epoch.
     """
 
     strict: bool = False
     allow_newer: bool = False
+    allow_unplanned_commands: bool = False
     no_refresh: bool = False
     planned_at: float = 0
 
@@ -86,7 +88,6 @@ class TaskChecks:
     Attributes:
         trail: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
-        confirmed: As in `comparing.ComparisonTerms`.
     """
 
     run: TaskRun
@@ -95,7 +96,6 @@ class TaskChecks:
     exemption: PlanExemption
     trail: ReadTrail | None
     rereads: dict[int, Reread]
-    confirmed: set[int]
 
     def hides_values(self) -> bool:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""
@@ -126,14 +126,16 @@ class AppliedItem:
         self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
         self._confirmed: bool | None = None  # whether the ledger has the step; None until a call has gone as planned
         self._halt: HaltError | None = None
+        strict, allows_more = checks.options.strict, checks.options.allow_unplanned_commands
+        self._device = DeviceCheck(recorder, checks.exemption, strict=strict, allows_more=allows_more)
 
     async def run(self) -> ItemOutcome:
         """Run the item. `ignore_errors` does not apply to a contradiction."""
         parts = ItemParts(
             around_attempts=(self._compare_result,),
             action_options=self._recorder.note_options,
-            around_action=(self._mark_renewed, self._act) if self._rules else (self._note_effect, self._act),
-            around_call=(self._call,),
+            around_action=(self._mark_renewed if self._rules else self._note_effect, self._act, self._device.act),
+            around_call=(self._device.call, self._call),
             find_unchanged=find_unchanged,
         )
         parts = self._rules.around(parts) if self._rules else parts
@@ -223,8 +225,7 @@ class AppliedItem:
             return await self._verify_unchanged(call)
         self._planned_step = self._reference = step
         self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
-        result = await proceed(call)
-        return noting_unplanned(step, result) if configures_device(step) else result
+        return await proceed(call)
 
     async def _remove_replaced(self, step: Step) -> Step:
         """Remove the resources that `step` replaces, and return the step to check the item against.
@@ -289,7 +290,7 @@ class AppliedItem:
             raise _contradiction(["the plan does not include this task for this host", *causes])
         if not matching:
             raise _contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
-        step = matching[0]
+        step, self._device.steps = matching[0], matching
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         self._settled = step.settled or self._apply_options.strict
@@ -368,8 +369,6 @@ class AppliedItem:
         if self._exemption.granted:  # reading a template file may grant the exemption after the step was found
             self._planned_calls.clear()
         approved = self._planned_calls.pop(_call_key(call.name, call.args), None)
-        if approved and self._planned_step and configures_device(self._planned_step):
-            await self._verify_commands(self._planned_step, call.args)
         # An async job reports a contradiction in a later status call.
         self._last_planned_call = approved or self._last_planned_call
         await (self._announce_planned(call, approved) if approved else self._announce_unplanned(call))
@@ -392,18 +391,6 @@ class AppliedItem:
             self._halt = _contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
-
-    async def _verify_commands(self, step: Step, args: ModuleOptions) -> None:
-        """Raise HaltError if a network device would get other commands than planned.
-
-        An unsettled step may differ if only the apply's own changes can be the cause: the same call has matched the
-        plan before them.
-        """
-        has_matched = id(step) in self._checks.confirmed and not differences(step.calls[0].args, to_stored(args))
-        if has_matched and not self._settled:
-            return
-        if lines := await changed_commands(step, args, self._item.context, self._recorder.probe_request()):
-            raise _contradiction(lines)
 
     def _may_find_other_lines(self, planned: Call) -> bool:
         """Whether the call only has to leave its lines as they are, in a file that an earlier command may have edited.

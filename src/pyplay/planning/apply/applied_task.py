@@ -55,7 +55,6 @@ class AppliedTask(TaskHooks):
         options: ApplyOptions,
         *,
         exemption: PlanExemption,
-        confirmed: set[int],
         action_run: TaskRunFactory | None,
     ) -> None:
         self._run, self._recorder, self._action_run = run, TaskRecorder(run, ledger_view), action_run
@@ -64,7 +63,7 @@ class AppliedTask(TaskHooks):
         # Both the exemption and the trail depend on which variables the task's templates read.
         run.base = exemption.watching(run.base)
         run.base = trail.watching(run.base) if trail else run.base
-        self._checks = TaskChecks(run, approvals, options, exemption, trail, {}, confirmed)
+        self._checks = TaskChecks(run, approvals, options, exemption, trail, {})
         self._deviations = trail and DeviationCheck(run, trail, approvals)
 
     async def run(self) -> TaskResult:

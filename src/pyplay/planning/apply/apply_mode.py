@@ -40,7 +40,6 @@ class ApplyMode(RunMode):
         self._plan, self._options, self._tasks, self.ledger_view = plan, options, list(tasks), ledger_view
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
-        self._confirmed: set[int] = set()
 
     @cached_property
     def _approvals(self) -> Approvals:
@@ -62,7 +61,6 @@ class ApplyMode(RunMode):
             planned_at=options.planned_at,
             strict=options.strict,
             no_refresh=options.no_refresh,
-            confirmed=self._confirmed,
         )
 
     @cached_property
@@ -90,7 +88,6 @@ class ApplyMode(RunMode):
             self._approvals,
             self._options,
             exemption=exemption,
-            confirmed=self._confirmed,
             action_run=action_run,
         )
 

@@ -53,7 +53,6 @@ class ComparisonTerms:
 
     Attributes:
         tasks: The tasks that are known before the run, by address.
-        confirmed: Collects the `id` of each step for which a network device still predicts the planned commands.
     """
 
     plan: Plan
@@ -61,7 +60,6 @@ class ComparisonTerms:
     planned_at: float
     strict: bool
     no_refresh: bool
-    confirmed: set[int]
 
 
 class ComparisonRun:
@@ -103,8 +101,6 @@ class ComparisonRun:
                 continue
             if lines:
                 mismatches.append(Mismatch(tuple(lines), step.address if step.once and step.scope else ""))
-            else:
-                self._terms.confirmed.add(id(step))
         return mismatches
 
     async def _groups(self) -> list[_Group]:

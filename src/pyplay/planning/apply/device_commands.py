@@ -1,54 +1,145 @@
-"""Compare the commands that a plan predicts for a network device with those that the module predicts now."""
+"""Hold a network device to the commands that its plan has shown.
+
+There are two checks. Before a module runs, it is probed again, so that a task with other commands stops before its
+first one. While it runs, the session's gate lets only those commands through, since the device may change even then.
+"""
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from itertools import takewhile
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionFailed
-from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, commands_in
+from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS
+from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.record.examine import Terms, examine
+from pyplay.planning.render.contradictions import halting_result
+from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
+from pyplay.tasks.item_run import HaltError
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
+    from pyplay.actions.base import ActionCall
+    from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.model.steps import Step
+    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.plugins.network.device import Device
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.context import RemoteRequest, TaskContext
+    from pyplay.tasks.parts import RemoteCall, RunAction, SendCall
+    from pyplay.tasks.remote import TaskRemote
+
+    Diffs = Sequence[Mapping[str, Any]]
+    """A module's own diffs, followed by the prediction of `plugins.network.probing`."""
 
 _MAX_SHOWN = 10  # commands of each side
+_SECTION = re.compile(r"(interface|router|vlan|vrf|line|route-map|class-map|policy-map|ip(v[46])? access-list) ")
+_ALLOW = "  --allow-unplanned-commands sends them anyway"
 
 
 def configures_device(step: Step) -> bool:
-    """Whether `step` has a prediction of a network device's module."""
-    return bool(step.diffs) and COMMANDS in step.diffs[-1] and len(step.calls) == 1
+    """Whether `step` has a prediction of a network device's module, and the call to probe it again."""
+    return _has_prediction(step) and len(step.calls) == 1
+
+
+def _has_prediction(step: Step) -> bool:
+    return bool(step.diffs) and COMMANDS in step.diffs[-1]
 
 
 async def changed_commands(step: Step, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> list[str]:
-    """Run the module of `step` in check mode, and return lines that say how it differs from the plan, if it does.
+    """Probe the call of `step`, and return lines that say how it differs from the plan. Raises ActionFailed."""
+    return _differences(step, await _probe(step.calls[0].module, args, context, request), request, is_exact=True)
 
-    `args` hold what an action plugin has read by itself, such as the file `src`. Raises ActionFailed.
+
+class DeviceCheck:
+    """The middleware that checks one item of an apply, if its host is a device.
+
+    `steps` are the planned steps that match the item. Only a handler that runs at several flushes has more than one.
     """
-    (call,), remote = step.calls, context.remote(replace(request, check_mode=True, diff=True))
-    result = (await examine(remote, call.module, args, Terms())).result
+
+    def __init__(self, recorder: ItemRecorder, exemption: PlanExemption, *, strict: bool, allows_more: bool) -> None:
+        self._recorder, self._exemption, self._strict, self._allows_more = recorder, exemption, strict, allows_more
+        self.steps: Sequence[Step] = ()
+        self._device: Device | None = None
+        self._is_compared = False
+
+    async def act(self, proceed: RunAction, call: ActionCall) -> Result:
+        """Run the action behind the gate. Raises HaltError if the gate has stopped it."""
+        if not self.steps or traits_of(call.task.resolved_action).name:
+            return await proceed(call)
+        device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
+        predictions = [step.diffs[-1] for step in self.steps if _has_prediction(step)]
+        is_read = not predictions and all(step.verdict in (Verdict.NONE, Verdict.READ) for step in self.steps)
+        if device is None or not (is_read or any(REQUESTS in each for each in predictions)):
+            return await proceed(call)
+        device.allow_only(
+            [text for each in predictions for text in each[REQUESTS]],
+            is_partial=any(each[DOUBT] for each in predictions),
+            may_save=any(each[MAY_SAVE] for each in predictions),
+            stops=not self._allows_more,
+        )
+        result = await proceed(call)
+        if device.review is None or not device.review.unplanned:
+            return result
+        step = self.steps[0]
+        unplanned = _masker(step, self._recorder.probe_request())(_listed(device.review.unplanned))
+        if not self._allows_more:
+            line = f"'{step.name}' was stopped before commands that the plan did not show: {unplanned}"
+            raise HaltError(halting_result([line, _ALLOW]))
+        warning = f"it has sent commands that were not planned: {unplanned}"
+        return result | {"warnings": [*result.get("warnings", ()), warning]}
+
+    async def call(self, proceed: SendCall, call: RemoteCall) -> Result:
+        """Make a module call, unless it would send other commands than planned. Raises HaltError then."""
+        if (device := self._device) is not None:
+            if self._exemption.granted:  # reading a template file may grant it after the step was found
+                device.review = None
+            elif len(self.steps) == 1 and _has_prediction(self.steps[0]) and not self._is_compared:
+                self._is_compared = True  # a retry finds the device changed by the first attempt
+                await self._compare(self.steps[0], device, call)
+        return await proceed(call)
+
+    async def _compare(self, step: Step, device: Device, call: RemoteCall) -> None:
+        if self._allows_more or device.has_uncommitted:  # a probe cannot tell its edits from those of earlier tasks
+            return
+        request = self._recorder.probe_request()
+        now = await _probe(call.name, call.args, self._recorder.item.context, request)
+        if lines := _differences(step, now, request, is_exact=step.settled or self._strict):
+            raise HaltError(halting_result([*lines, _ALLOW]))
+        if now and device.review is not None:
+            device.review.expect(now[-1][REQUESTS])
+
+
+async def _probe(module: str, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> Diffs:
+    remote = context.remote(replace(request, check_mode=True, diff=True))
+    result = (await examine(remote, module, args, Terms())).result
     if result.get("failed"):
-        raise ActionFailed(**{"msg": "", **result})
-    if result.get("skipped"):
-        return [f"'{step.name}' can no longer be compared with the plan; a new plan says why"]
-    (*planned_diffs, planned), (*diffs, now) = step.diffs, content_diffs(result.get("diff"))
-    old, new = planned[COMMANDS], now[COMMANDS]
-    if DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE) and sorted(old) == sorted(new):
-        return []  # resource modules take some orders from sets, which differ from one process to the next
-    # Modules for NETCONF and RESTCONF predict a diff instead of commands.
-    has_other_diff = not old and planned_diffs and planned_diffs != diffs
-    if old == new and call.changed == bool(result.get("changed")) and not has_other_diff:
+        raise ActionFailed(**{"msg": "", **result, "diff": []})
+    return content_diffs(result.get("diff"))
+
+
+def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: bool) -> list[str]:
+    """Say how `diffs` differ from those of `step`. Unless it `is_exact`, earlier tasks may have done some of it."""
+    planned, now = step.diffs[-1], diffs[-1] if diffs else {}
+    if now.get(DOUBT) and not planned.get(DOUBT, True) and now[REQUESTS][:1] == planned[REQUESTS][:1]:
+        return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
+    key = REQUESTS if REQUESTS in planned else COMMANDS
+    old, new = planned[key], now.get(key, [])
+    if planned.get(DOUBT) and new[: len(old)] == old:
         return []
-    if old == new or step.private or request.task.diff not in (None, True):
-        return [f"'{step.name}' would not make the planned changes to the device"]
+    # Resource modules take some orders from sets, which differ from one process to the next.
+    has_same_state = DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE)
+    is_same = old == new or (has_same_state and _words(old) == _words(new))
+    if is_same or (not is_exact and _is_part(new, old, in_any_order=DEVICE_STATE in now)):
+        has_effect = _has_planned_effect(step.diffs, diffs, is_exact=is_exact)
+        return [] if has_effect else [f"'{step.name}' would not make the planned changes to the device"]
     shared = len(list(takewhile(lambda pair: pair[0] == pair[1], zip(old, new, strict=False))))
-    start, mask = max(0, shared - 1), request.templar.environment.secrets.mask  # with the line that may name a section
+    start, mask = max(0, shared - 1), _masker(step, request)  # with the line that may name a section
     return [
         f"'{step.name}' would send other commands than planned",
         f"  in the plan: {mask(_listed(old, start))}",
@@ -56,13 +147,56 @@ async def changed_commands(step: Step, args: ModuleOptions, context: TaskContext
     ]
 
 
-def noting_unplanned(step: Step, result: Result) -> Result:
-    """Return the `result` of an unsettled `step`, with a warning if it has sent commands beyond the plan."""
-    planned = set(step.diffs[-1][COMMANDS])
-    if not (more := [command for command in commands_in(result) if command not in planned]):
-        return result
-    warning = f"after earlier changes, it has sent commands that were not planned (--strict stops): {_listed(more)}"
-    return result | {"warnings": [*result.get("warnings", ()), warning]}
+def _has_planned_effect(planned: Diffs, now: Diffs, *, is_exact: bool) -> bool:
+    """Whether the planned requests still do what was shown. A NETCONF edit or a PUT replaces whatever it finds."""
+    if not now or not now[-1].get(REQUESTS):
+        return True
+    if "prepared" in now[-1] and "prepared" not in planned[-1]:  # the plan has shown no change
+        return False
+    if is_exact and REPLACED in planned[-1]:
+        return planned[-1][REPLACED] == now[-1].get(REPLACED)
+    old, new = _changed_lines(planned[:-1]), _changed_lines(now[:-1])
+    return not old or new <= old
+
+
+def _changed_lines(diffs: Diffs) -> Counter[str]:
+    """Return the lines, or XML elements, that `diffs` add and remove."""
+    lines = Counter[str]()
+    for diff in diffs:
+        before, after = (
+            Counter(re.split(r"\s*\n\s*|(?<=>)(?=<)", str(diff.get(side, "")))) for side in ("before", "after")
+        )
+        lines.update(f"-{line}" for line in (before - after).elements())
+        lines.update(f"+{line}" for line in (after - before).elements())
+        prepared = (line for line in str(diff.get("prepared", "")).splitlines() if line.startswith(("+", "-")))
+        lines.update(line[0] + line[1:].strip() for line in prepared)
+    return lines
+
+
+def _is_part(commands: Sequence[str], planned: Sequence[str], *, in_any_order: bool) -> bool:
+    """Whether all `commands` are among the `planned` ones. `shutdown` is another command for each interface."""
+    remaining = _with_sections(planned)
+    if in_any_order:
+        return Counter(_with_sections(commands)) <= Counter(remaining)
+    return all(command in remaining for command in _with_sections(commands))
+
+
+def _with_sections(commands: Sequence[str]) -> Iterator[tuple[str, str]]:
+    section = ""
+    for command in commands:
+        if _SECTION.match(command) or command.startswith(("commit", "copy running-config")):
+            section = command
+        yield section, command
+
+
+def _words(commands: Sequence[str]) -> list[str]:
+    return sorted(re.split(r"[\s,\[\]{}]+", " ".join(commands)))
+
+
+def _masker(step: Step, request: RemoteRequest) -> Callable[[str], str]:
+    if step.private or request.task.diff not in (None, True):
+        return lambda _: "(hidden)"
+    return request.templar.environment.secrets.mask
 
 
 def _listed(commands: Sequence[str], start: int = 0) -> str:

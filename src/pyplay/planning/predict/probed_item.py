@@ -44,6 +44,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.predict.forecast_log import ForecastLog
+    from pyplay.plugins.network.device import Device
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.remote import TaskRemote
     from pyplay.templating.templar import Templar
@@ -194,6 +195,10 @@ class ItemProbe:
     async def _run_on_device(self, call: ActionCall) -> Result:
         """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""
         answer, _ = await run_with_known_content(call)
+        device = cast("Device", await cast("TaskRemote", call.remote).device())
+        is_read = self.is_read_only_run or traits.is_read(call.task)
+        if device.has_held_back and (is_read or len(self.recorder.calls) != 1 or not answer.get("diff")):
+            Unknown("what the device answers to a request that may change it").refuse()  # no step could show it
         if isinstance(source := call.args.get("src"), str):
             controller, name = self.journal.forecast(CONTROLLER), "/" + source.rpartition("/")[2]
             writers = (task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))

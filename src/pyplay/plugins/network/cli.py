@@ -10,6 +10,8 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure, AnsibleError
+from pyplay.plugins.network.commands import assumed_output, command_request
+from pyplay.plugins.network.gate import DryRun, Effect, Gate, Request, Stopped
 from pyplay.plugins.network.link import SessionLost
 
 if TYPE_CHECKING:
@@ -20,6 +22,14 @@ if TYPE_CHECKING:
 _WINDOW, _OVERLAP = 1024, 256
 """The bytes that one search covers. The collections' patterns take quadratic time, and no thread runs meanwhile."""
 _BYTES_PER_PAUSE_SECOND = 100 << 20
+_ECHO_SECONDS, _ECHO_RANGE = 3, 1 << 16
+"""After this much silence or output without an echo, the device is taken to send none."""
+_ECHO_LENGTH = 16  # devices wrap or scroll the rest of a long line
+_BEFORE_ECHO = rb"(?:^|[\r\n#>$%\]]|\x1b\[[\d;?]*[A-Za-z]) {0,32}"
+_CONFIGURING = re.compile(rb"(?:\) ?#|\]|\[edit[^\n]*\n[^\n]*#)\Z")
+"""The prompts of configuration modes: `r1(config)#`, `[~r1]`, and `r1#` below `[edit]`."""
+_COMMIT = re.compile(r"commit(?! check)\b|configure (?:confirm|terminal revert)")
+_NEEDS_CONFIRMATION = re.compile(r"commit(?: replace)?[ -](?:confirm|timer)|configure terminal revert")
 _RESTART = re.compile(rb"\s*(?:/?(?:admin|execute|request|system) )*(?:reload|reboot|restart|halt)\b")
 
 
@@ -27,21 +37,21 @@ class Shell:
     """What the plugin takes for its SSH library, and for the shell that it has opened.
 
     Attributes:
-        lines: How many lines were sent since the last answer ended.
-        prompts: The last lines after which the device has stayed silent.
+        unanswered: How many commands were sent since the last answer ended.
+        prompt: The line with which that answer ended.
         command: The command that is being answered. `answer` is its output so far.
         searched: How much of `answer` was searched for an error. `has_error` says whether there is one.
     """
 
-    def __init__(self, link: Link) -> None:
-        self._link, self.ssh = link, self
-        self.prompts: set[bytes] = set()
-        self.lines = 0
+    def __init__(self, link: Link, gate: Gate) -> None:
+        self._link, self._gate, self.ssh = link, gate, self
+        self.unanswered, self.prompt, self._echoes = 0, b"", True
         self.expect(b"")
 
     def expect(self, command: bytes) -> None:
         """Begin to read the answer to `command`."""
         self.command, self.answer, self.searched, self.has_error = command, b"", 0, False
+        self._awaits_echo = bool(command.strip())
 
     def _connect(self) -> Shell:
         return self
@@ -64,25 +74,36 @@ class Shell:
 
     def sendall(self, data: bytes) -> None:
         """Send a command or an answer."""
-        self.lines += max(1, data.count(b"\r") + data.count(b"\n"))
+        # `CliConnection.send` has asked the gate already. This is for a plugin that writes to the shell by itself.
+        if not self._gate.admits([Request(Effect.WRITE, _as_text(data).strip())]):
+            raise Stopped
         self._link.write(data)
 
     def read_bulk_response(self) -> bytes:
         """Return the next output. The plugin copies the whole answer each time, so a long one is read less often."""
+        if self._awaits_echo:
+            self._awaits_echo = False
+            return self._read_from_echo()
         if len(self.answer) > 1 << 16:
             time.sleep(len(self.answer) / _BYTES_PER_PAUSE_SECOND)
         return self._link.read()
 
-    def read_after_prompt(self, seconds: float) -> bytes:
-        """Return what follows something that looks like a prompt, or b"" if it is one.
+    def _read_from_echo(self) -> bytes:
+        """Return the start of the answer, which is the echo of its command.
 
-        Only `seconds` of silence can tell. But a line that has passed that test needs no other, if it ends the answer
-        to a single, echoed command.
+        A device may repeat its prompt at any time, such as after a log message. If that ended the answer, each later
+        command would get the answer to the one before it.
         """
-        before, _, prompt = self.answer.rpartition(b"\n")
-        is_certain = prompt in self.prompts and self.lines == 1 and before and self.command.strip() in before
-        if not (data := self._link.poll(0 if is_certain else seconds)) and prompt.strip():
-            self.prompts.add(prompt)
+        start = self.command.strip().splitlines()[0][:_ECHO_LENGTH]
+        pattern, data = re.compile(_BEFORE_ECHO + b"(" + re.escape(start) + b")"), self._link.read()
+        while not (echo := pattern.search(data, 0, _ECHO_RANGE)) and self._echoes and len(data) < _ECHO_RANGE:
+            if not (more := self._link.poll(min(_ECHO_SECONDS, self._link.check() / 2))):
+                break
+            data += more
+        self._echoes = echo is not None
+        # After lines that were sent without waiting, the earlier output is theirs, and may hold an error.
+        if echo and self.unanswered == 1 and self.prompt in data[: echo.start(1)]:
+            return data[echo.start(1) :]
         return data
 
     def close(self) -> None:
@@ -114,6 +135,8 @@ class Shell:
 
         if protocol not in ("scp", "sftp"):
             raise AnsibleError(f"files are copied with scp or sftp, not with {protocol}")
+        if not self._gate.admits([Request(Effect.WRITE, f"{protocol} {'to' if is_upload else 'from'} {remote}")]):
+            return
         seconds = self._link.check()
         try:
             self._link.with_connection(copy)
@@ -131,14 +154,55 @@ class CliConnection:
     ssh_type = "libssh"
     ssh_type_conn: Shell
     link: Link
+    gate: Gate
 
     def _connect(self) -> Any:
         try:
-            super()._connect()
+            with self.gate.opened():
+                super()._connect()
         except AnsibleConnectionFailure as error:  # the device may be waiting for a password, or still have its pager
             self.link.fail(str(error))
         self.link.is_established = True
         return self
+
+    def update_cli_prompt_context(self) -> None:
+        """Leave the mode in which an earlier task has left the session."""
+        with self.gate.opened():
+            super().update_cli_prompt_context()
+
+    def send(
+        self,
+        command: bytes,
+        prompt: Any = None,
+        answer: Any = None,
+        newline: bool = True,  # noqa: FBT001, FBT002  # the plugin's signature
+        sendonly: bool = False,  # noqa: FBT001, FBT002
+        *args: Any,
+        **kwargs: Any,
+    ) -> Any:
+        """Send `command` if the gate admits it, and return its output."""
+        gate, shell = self.gate, self.ssh_type_conn
+        if not self._connected:
+            self._connect()
+        self.update_cli_prompt_context()
+        request = command_request(_as_text(command), is_interactive=bool(prompt or sendonly))
+        if isinstance(gate.policy, DryRun) and (diff := assumed_output(request, gate.policy.held)):
+            return diff
+        if not gate.admits([request]):
+            return ""
+        if not shell.unanswered:
+            self.link.poll(0)  # what has arrived before a command is no part of its answer
+        shell.unanswered += 1
+        try:
+            with gate.opened():
+                output = super().send(command, prompt, answer, newline, sendonly, *args, **kwargs)
+        finally:
+            shell.unanswered = shell.unanswered if sendonly else 0
+        if _NEEDS_CONFIRMATION.match(request.text):
+            gate.uncommitted.add("unconfirmed commit")
+        elif _COMMIT.match(request.text):
+            gate.uncommitted.discard("unconfirmed commit")
+        return output
 
     def receive(self, command: bytes | None = None, *args: Any, **kwargs: Any) -> Any:
         """Return the answer to `command`. The device may hang up once it is confirmed that it shall restart."""
@@ -151,20 +215,23 @@ class CliConnection:
                 return b""
             raise
         finally:
-            shell.lines, shell.answer = 0, b""
+            shell.answer = b""
 
     def _read_post_command_prompt_match(self) -> bytes:
-        seconds: Any = self.get_option("persistent_buffer_read_timeout")
-        if seconds > self.option_definitions["persistent_buffer_read_timeout"]["default"]:  # the user distrusts prompts
-            self.ssh_type_conn.prompts.clear()
-        return self.ssh_type_conn.read_after_prompt(seconds)  # pyright: ignore[reportUnknownArgumentType]
+        """Return what follows something that looks like a prompt, or b"" if it is one. Only silence can tell."""
+        return self.link.poll(self.get_option("persistent_buffer_read_timeout"))  # pyright: ignore[reportUnknownArgumentType]
 
     def _handle_prompt(self, response: bytes, *args: Any, **kwargs: Any) -> bool:
         return super()._handle_prompt(response[-_WINDOW:], *args, **kwargs)
 
     def _find_prompt(self, response: bytes) -> bool:
         self.ssh_type_conn.answer = response
-        return super()._find_prompt(response[-_WINDOW:])
+        if not super()._find_prompt(response[-_WINDOW:]):
+            return False
+        end, uncommitted = response[-_OVERLAP:].strip(), self.gate.uncommitted
+        self.ssh_type_conn.prompt = end.rpartition(b"\n")[2]
+        (uncommitted.add if _CONFIGURING.search(end) else uncommitted.discard)("configuration mode")
+        return True
 
     def _find_error(self, response: bytes) -> bool:
         shell = self.ssh_type_conn
@@ -176,3 +243,7 @@ class CliConnection:
             shell.searched = min(len(response), shell.searched + _WINDOW)
             shell.has_error = search(response[start : shell.searched])
         return shell.has_error
+
+
+def _as_text(data: bytes | str) -> str:
+    return data if isinstance(data, str) else data.decode("utf-8", "backslashreplace")

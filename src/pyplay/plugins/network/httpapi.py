@@ -1,17 +1,57 @@
-"""`httpapi`: hold the plugin's HTTP requests to the limits of a `Link`."""
+"""`httpapi`: pass the plugin's HTTP requests through the gate, and hold them to the limits of a `Link`."""
+
+# pyright: reportUnknownMemberType=false, reportUnknownVariableType=false, reportAttributeAccessIssue=false
 
 from __future__ import annotations
 
+import json
 from functools import partial
+from http import HTTPStatus
+from http.client import HTTPMessage
+from io import BytesIO
 from typing import TYPE_CHECKING, Any
 from urllib.error import HTTPError, URLError
+from urllib.response import addinfourl
 
+from pyplay.plugins.network.http_requests import HttpMessage
 from pyplay.plugins.network.link import UNANSWERED
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.plugins.network.gate import Gate
     from pyplay.plugins.network.link import Link
+
+
+class HttpConnection:
+    """The methods that replace those of the plugin, which is the next base class."""
+
+    gate: Gate
+
+    def load_platform_plugins(self, *args: Any, **kwargs: Any) -> None:
+        """Load the vendor's plugin, and open the gate for its login, which it may repeat at any time."""
+        super().load_platform_plugins(*args, **kwargs)
+        vendor: Any = self.httpapi
+        vendor.login = self.gate.opened()(vendor.login)  # pyright: ignore[reportUnknownArgumentType]
+        vendor.logout = self.gate.opened()(vendor.logout)  # pyright: ignore[reportUnknownArgumentType]
+
+    def send(self, path: str, data: Any, *args: Any, **kwargs: Any) -> Any:
+        """Send a request if the gate admits it, and return the response and its body."""
+        if not self._connected:
+            self._connect()
+        message = HttpMessage(kwargs.get("method"), path, data)
+        if not self.gate.admits(message.requests):
+            body = json.dumps(message.assumed_answer(self.gate.dry_run.held)).encode()
+            return _AssumedResponse(BytesIO(body), HTTPMessage(), path, HTTPStatus.OK.value), BytesIO(body)
+        with self.gate.opened():  # the plugin repeats the request after a new login
+            response, body = super().send(path, data, *args, **kwargs)
+        if not isinstance(response, HTTPError):
+            message.track(self.gate.uncommitted)
+        return response, body
+
+
+class _AssumedResponse(addinfourl):
+    msg = reason = "OK"
 
 
 def open_within(link: Link, open_url: Callable[..., Any], url: str, **options: Any) -> Any:

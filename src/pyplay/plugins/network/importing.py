@@ -9,20 +9,26 @@ in global variables. So each file is compiled once, and executed anew for each u
 
 from __future__ import annotations
 
+import os
 import re
 from functools import cache, lru_cache
-from types import ModuleType, SimpleNamespace
+from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
 from pyplay.plugins.loading.importer import Importer, compile_file
+from pyplay.plugins.network.confinement import confined
+from pyplay.plugins.network.in_process import ModuleCall, in_process_class
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from types import CodeType
 
 BASIC = "ansible.module_utils.basic"
-_STATEFUL = {f"ansible.module_utils.{name}" for name in ("basic", "secrets", "common.warnings", "common.arg_spec")}
+_STATEFUL = {
+    f"ansible.module_utils.{name}"
+    for name in ("basic", "secrets", "common.warnings", "common.arg_spec", "common.parameters")
+}
 
 _RE = ModuleType("re")
 vars(_RE).update(vars(re), compile=lru_cache(1 << 14)(re.compile))  # the cache of `re` is too small for one collection
@@ -52,11 +58,22 @@ class PrivateImporter(Importer):
         shared = code.shared
         super().__init__(shared._plugin_run, module_utils=shared.module_utils, collections=shared.collections)
         self._code, self._lock, self._libraries = code, shared._lock, {"re": _RE, **(libraries or {})}
+        self.call = ModuleCall()
+
+    def set_environment(self, variables: Mapping[str, str]) -> None:
+        """Give the code that is imported from now on these further environment variables.
+
+        The process's own environment cannot hold them, because the modules of other devices run at the same time.
+        """
+        self.call.environment = variables
+        environ = {**os.environ, **variables}
+        view = self._libraries["os"] = ModuleType("os")
+        vars(view).update(vars(os), environ=environ, getenv=lambda key, default=None: environ.get(key, default))  # pyright: ignore[reportUnknownLambdaType, reportUnknownArgumentType]
 
     def run_main(self, path: str, package: str) -> None:
         """Run a file as a program. Other threads may import meanwhile."""
         names = {"__name__": "__main__", "__file__": path, "__package__": package, "__builtins__": self._builtins}
-        with self._lock:
+        with self._lock, confined(None):
             code = self._code.of_file(path)
         exec(code, names)  # noqa: S102  # running the module is the purpose
 
@@ -71,10 +88,12 @@ class PrivateImporter(Importer):
     def _import(self, name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:  # noqa: A002  # Python's names
         library = name.partition(".")[0]
         if level or library not in self._libraries:
-            return super()._import(name, globals, locals, fromlist, level)
+            with confined(None):  # an import writes bytecode, and happens in check mode too
+                return super()._import(name, globals, locals, fromlist, level)
         if (replacement := self._libraries[library]) is None:
             raise ModuleNotFoundError(f"pyplay does not use {library}", name=library)
-        return replacement if name == library else super()._import(name, globals, locals, fromlist, level)
+        is_submodule = name != library and fromlist
+        return replacement if not is_submodule else super()._import(name, globals, locals, fromlist, level)
 
     def _fill(self, name: str, module: ModuleType) -> None:
         if (code := self._code.of_module(name)) is None:
@@ -86,19 +105,8 @@ class PrivateImporter(Importer):
             module.__package__ = name.rpartition(".")[0]
         self._run(module, code)
         if name == BASIC:
-            _leave_process_alone(module)
+            vars(module)["AnsibleModule"] = in_process_class(module, self.call)
 
 
 def _is_submodule(package: str, name: str, value: object) -> bool:
     return type(value) is ModuleType and value.__name__ == f"{package}.{name}"
-
-
-def _leave_process_alone(basic: Any) -> None:
-    """Keep `AnsibleModule` from changing the worker's signal handlers, locale and directory, and from its syslog."""
-
-    def nothing(*_: object, **__: object) -> None:
-        pass
-
-    basic.signal = SimpleNamespace(**{**vars(basic.signal), "signal": nothing})
-    for method in ("_check_locale", "_set_cwd", "_log_invocation", "log"):
-        setattr(basic.AnsibleModule, method, nothing)

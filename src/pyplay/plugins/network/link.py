@@ -24,6 +24,8 @@ MAX_ANSWER = 32 << 20
 UNANSWERED = "the device has closed the session before it had answered; the command may have run"
 _MAX_SHOWN = 200  # bytes of a device's last line; a longer one is not cut, because half a secret would not be masked
 _PAGERS = (b"--more", b"-- more", b"(more", b"<--- more", b"(end)")
+_REFUSALS = ("refuses to start", "subsystem request failed")
+_REFUSAL_SECONDS = 5
 _numbers = count()
 
 
@@ -88,16 +90,33 @@ class Link:
         self.failure = self.failure or reason
         raise SessionLost(self.failure)
 
-    def open(self, argv: Sequence[str], *, pty: bool = False) -> None:
-        """Log in, and start a shell or a subsystem. That has its own time limits."""
+    def open(self, *programs: Sequence[str], pty: bool = False) -> None:
+        """Log in, and start the first of `programs` that the device does not refuse. That has its own time limits."""
 
         async def start(connection: Connection) -> None:
-            self._process, self._arrived = await connection.start(argv, pty=pty), SimpleQueue()
+            self._arrived = SimpleQueue()
+            self._process = await self._start_first(connection, programs, pty=pty)
             self._tasks.add(asyncio.create_task(self._receive(self._process)))
 
         self._has_terminal = pty
         self.with_connection(start)
         self.allow(self._seconds)
+
+    async def _start_first(self, connection: Connection, programs: Sequence[Sequence[str]], *, pty: bool) -> Process:
+        for argv in programs[:-1]:
+            try:
+                process = await connection.start(argv, pty=pty)
+                with suppress(TimeoutError):  # the device may wait for the client to speak first
+                    async with asyncio.timeout(_REFUSAL_SECONDS):
+                        if not (greeting := await process.read(1 << 20)):
+                            continue  # the system's ssh has no other way to report a refusal
+                    self._arrived.put(greeting)
+            except HostUnreachable as error:
+                if not any(words in error.reason for words in _REFUSALS):  # another login could lock the account
+                    raise
+            else:
+                return process
+        return await connection.start(programs[-1], pty=pty)
 
     def with_connection(self, work: Callable[[Connection], Coroutine[Any, Any, T]]) -> T:
         """Return the result of `work`, which runs on the event loop and gets the SSH connection."""

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import ast
+import json
 import re
 import traceback
-from contextlib import ExitStack, suppress
-from types import SimpleNamespace
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
+from pyplay.plugins.network.confinement import confined
 from pyplay.plugins.network.importing import BASIC
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.content.collection_finder import Collections
     from pyplay.plugins.network.importing import PrivateImporter
     from pyplay.shipping.search import ModuleFile
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.source.shapes import ModuleOptions
 
 _USES_CONNECTION = re.compile(rb"module_utils\.(connection|network)\b")
 
@@ -39,33 +40,35 @@ def run_module(
     file: ModuleFile,
     args: ModuleOptions,
     printed: io.StringIO,
+    *,
     keep_secret: Callable[[str], None],
+    refused: list[str] | None,
 ) -> CallResult:
-    """Run a module, and return what a process would have given. `printed` receives what this thread prints."""
+    """Run a module, and return what a process would have given. Raises Stopped.
+
+    `printed` receives what this thread prints. `refused` is as in `confined`.
+    """
     basic: Any = importer.import_module(BASIC)
-    results: list[str] = []
-
-    def record(module: Any, result: Result) -> None:
-        for secret in (*module.no_log_values, *result.pop("_secrets", ())):
-            keep_secret(secret)
-        results.append(basic.jsonify(result))
-
-    basic._cached_arguments.append(args)  # noqa: SLF001
-    basic.AnsibleModule._record_module_result = record  # noqa: SLF001
-    basic.AnsibleModule._masks_result = False  # noqa: SLF001  # playbooks send `rendered` and `gathered` to devices
-    with ExitStack() as at_exit:
-        at_exit.callback(importer.discard)
-        basic.atexit = SimpleNamespace(register=at_exit.callback)
+    call = importer.call
+    # As on a host, the module gets plain JSON values. Some test `type(value) is str`.
+    plain = json.loads(json.dumps(args)) | {"_ansible_socket": args["_ansible_socket"]}
+    basic._cached_arguments.append(plain)  # noqa: SLF001
+    with call.at_exit:
+        call.at_exit.callback(importer.discard)
         try:
-            importer.run_main(file.place, file.package)
+            with confined(refused):
+                importer.run_main(file.place, file.package)
         except SystemExit:
             pass
         except PluginConnectionError as error:  # such as a rejected line, which many modules do not catch
             words = _as_text(str(error))
-            results.append(basic.jsonify({"failed": True, "msg": words, "module_stderr": words}))
+            call.output = json.dumps({"failed": True, "msg": words, "module_stderr": words})
         except Exception:  # noqa: BLE001  # the top-level handler for a module's code
             return CallResult(1, b"", traceback.format_exc().encode("utf-8", "replace"))
-    return CallResult(0, (results[-1] if results else printed.getvalue()).encode("utf-8", "surrogateescape"), b"")
+        finally:  # a plan also shows the requests of a module that has not come to its end
+            for secret in set(basic.registered_secrets()).union(*(each.no_log_values for each in call.instances)):
+                keep_secret(secret)
+    return CallResult(0, (call.output or printed.getvalue()).encode("utf-8", "surrogateescape"), b"")
 
 
 def _as_text(message: str) -> str:

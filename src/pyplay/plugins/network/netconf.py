@@ -10,33 +10,43 @@ from typing import TYPE_CHECKING, Any
 from ncclient import manager
 from ncclient.capabilities import Capabilities
 from ncclient.transport.session import HelloHandler, Session
-from ncclient.xml_ import parse_root
+from ncclient.xml_ import BASE_NS_1_0, parse_root, to_ele
 
 from pyplay.connection.base import SUBSYSTEM
+from pyplay.plugins.network.gate import Effect, Gate, Request
+from pyplay.plugins.network.rpcs import rpc_request, track
 
 if TYPE_CHECKING:
     from pyplay.plugins.network.link import Link
 
 _PAUSE_AFTER_HELLO = 0.1  # seconds; netconfd overlooks a request that it reads together with the hello
+_NETCONFD = ("http://netconfcentral.org/", "http://yuma123.org/")  # the namespaces of its own modules
+_JUNOS_COMMAND = ("xml-mode", "netconf", "need-trailer")
+_CANDIDATE = "<target><candidate/></target>"
+_ERROR = re.compile(r"error-severity>\s*error")
 _CHUNKED = "urn:ietf:params:netconf:base:1.1"
 _END = b"]]>]]>"
 _CHUNK_HEAD = re.compile(rb"\s*#(#|[1-9]\d{0,9})\n")
 _MAX_HEAD = 64
 
 
-def connect(link: Link, *, device_params: Any, timeout: int, **_: Any) -> Any:
+def connect(link: Link, gate: Gate, *, device_params: Any, timeout: int, **_: Any) -> Any:
     """Stand in for `ncclient.manager.connect`."""
     handler = manager.make_device_handler(device_params)
-    link.open((SUBSYSTEM, handler.get_ssh_subsystem_names()[0]))
-    return manager.Manager(_Session(link, handler), handler, timeout=timeout)
+    programs: list[tuple[str, ...]] = [(SUBSYSTEM, name) for name in handler.get_ssh_subsystem_names()]
+    if device_params.get("name") == "junos":  # without `system services netconf`, it has no subsystem
+        programs.append(_JUNOS_COMMAND)
+    link.open(*programs)
+    return manager.Manager(_Session(link, gate, handler), handler, timeout=timeout)
 
 
 class _Session(Session):
     """Reads the reply to each request as soon as it is sent."""
 
-    def __init__(self, link: Link, handler: Any) -> None:
+    def __init__(self, link: Link, gate: Gate, handler: Any) -> None:
         super().__init__(Capabilities(handler.get_capabilities()))
         self._link, self._device_handler, self._unread, self._is_chunked = link, handler, bytearray(), False
+        self._gate = gate
         self._write(HelloHandler.build(self.client_capabilities, handler))
         hello = self._read()
         try:
@@ -44,10 +54,52 @@ class _Session(Session):
         except SyntaxError:
             link.fail("the device's greeting is not NETCONF; check ansible_port")
         self._is_chunked = _CHUNKED in self._server_capabilities and _CHUNKED in self.client_capabilities
-        self._unread += link.poll(_PAUSE_AFTER_HELLO)
+        if any(name.startswith(_NETCONFD) for name in self._server_capabilities):
+            self._unread += link.poll(_PAUSE_AFTER_HELLO)
         self._connected = link.is_established = True
 
     def send(self, message: str) -> None:
+        rpc: Any = to_ele(message, huge_tree=True)
+        operations = list(rpc.iterchildren("*"))
+        requests = list(map(rpc_request, operations))
+        if self._gate.admits(requests):
+            reply = self._exchange(message)
+            if not _ERROR.search(reply):
+                for operation in operations:
+                    track(operation, self._gate.uncommitted)
+        else:
+            success = f'<rpc-reply xmlns="{BASE_NS_1_0}" message-id="{rpc.get("message-id")}"><ok/></rpc-reply>'
+            reply = self._exchange(message) if self._may_try(requests) else success
+            for operation in operations:
+                track(operation, self._gate.dry_run.uncommitted)
+        self._dispatch_message(reply)
+
+    def _may_try(self, requests: list[Request]) -> bool:
+        """Whether a dry run can try `requests` in the candidate, since only the device knows what an edit changes.
+
+        A candidate that holds uncommitted edits cannot be locked (RFC 6241, 7.5), and nobody else can commit a locked
+        one. So the trial discards only its own edits, and they never take effect.
+        """
+        dry_run = self._gate.dry_run
+        if any(request.effect is not Effect.STAGE for request in requests):
+            return False
+        if dry_run.has_tried or dry_run.doubt:
+            return dry_run.has_tried
+        if self._gate.uncommitted or not self._succeeds(f"<lock>{_CANDIDATE}</lock>"):
+            dry_run.doubt = "the candidate cannot be locked, so it may hold uncommitted edits"
+            return False
+        dry_run.has_tried = True
+        dry_run.cleanup.callback(self._end_trial)
+        return True
+
+    def _end_trial(self) -> None:
+        if not (self._succeeds("<discard-changes/>") and self._succeeds(f"<unlock>{_CANDIDATE}</unlock>")):
+            self._link.fail("the candidate could not be restored")  # the end of the session does it (8.3.5.2)
+
+    def _succeeds(self, operation: str) -> bool:
+        return "rpc-error" not in self._exchange(f'<rpc xmlns="{BASE_NS_1_0}" message-id="trial">{operation}</rpc>')
+
+    def _exchange(self, message: str) -> str:
         self._write(message)
         while True:
             reply = self._read()
@@ -56,8 +108,7 @@ class _Session(Session):
             except SyntaxError:  # the device's handler may be able to mend it
                 tag = "rpc-reply"
             if tag.endswith("rpc-reply"):
-                self._dispatch_message(reply)
-                return
+                return reply
 
     def close(self) -> None:
         self._connected = False

@@ -1,81 +1,140 @@
-"""Keep a plan from changing anything, although the collections' check mode sometimes does."""
+"""Predict what a module would send to a device, without sending it.
+
+Check mode cannot tell: some modules ignore it, some refuse it, and many do not report their requests. So the module
+runs as it really would, in a *dry run*, in which the gate holds back everything but reads. If nothing was held back,
+its result is the real one. Otherwise the held requests are the prediction.
+"""
 
 from __future__ import annotations
 
-import re
+import zlib
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.comparison import UNWRITTEN_BACKUP
+from pyplay.contract.comparison import (
+    COMMANDS,
+    DEVICE_STATE,
+    DOUBT,
+    MAY_SAVE,
+    REPLACED,
+    REQUESTS,
+    UNWRITTEN_BACKUP,
+    commands_in,
+)
+from pyplay.plugins.network.gate import DryRun, Effect
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Awaitable, Callable
 
     from pyplay.source.shapes import JsonObject, ModuleOptions, Result
 
-_READING_RPCS = ("get", "get-config", "get-schema")
-_FILTERS = (
-    "begin", "count", "display", "except", "exclude", "find", "grep", "head", "include", "json", "json-pretty", "last",
-    "match", "no-more", "section", "xml",
-)  # fmt: skip
-_PIPE = re.compile(r"(?:^[^|]*\||\s\||\|\s)\s*(\S*)")  # any other bar is part of a filter's pattern
-_SENT_TO_CANDIDATE = ("edit_config", "load_configuration")
+OUTSIDE_SESSION = "the module also acts outside its session"
+_NEEDS_ANSWER = "what follows depends on the device's answer"
+READERS = ("command", "_rpc", "_get", "_facts", "_fact", "_info", "_ping")
+"""If such a module has only read, an apply saves the time to probe it again. Its gate then admits only reads."""
+_NO_UNDO = "(undo and destroy cannot revert this)"
 
 
-def unchecked_commands(module: str, args: ModuleOptions) -> list[str]:
-    """Return what a `*_command` or `*_rpc` module would send, unless all of it only reads.
+class Probe:
+    """The prediction for a call with `args`. `run(args, dry_run)` runs the module behind the gate."""
 
-    Their check mode predicts nothing: they leave such a command out, or fail, or even send it.
-    """
-    if module.endswith("_rpc"):
-        return [] if args.get("rpc") in _READING_RPCS else [str(args.get("rpc"))]
-    given: Any = (args.get("commands") or args.get("command") or []) if module.endswith("_command") else []
-    commands = [str(each.get("command") if is_map(each) else each) for each in (given if is_list(given) else [given])]
-    return [] if all(map(only_shows, commands)) else commands
+    def __init__(self, run: Callable[[ModuleOptions, DryRun], Awaitable[Result]], args: ModuleOptions) -> None:
+        self._run, self._args, self._dry_run = run, args, DryRun()
+        self._result: Result = {}
+        # Whether such a task saves depends on changes that a plan has not made, so its dry run cannot find out.
+        self._may_save = args.get("save_when") == "modified"
+        self.has_work = False
+
+    async def run(self, *, check_mode: bool) -> None:
+        """Run the module, and find out whether it `has_work`. `check_mode` is that of the real call."""
+        result = await self._run({**self._args, "_ansible_check_mode": check_mode}, self._dry_run)
+        if self._dry_run.doubt == OUTSIDE_SESSION:
+            # As on any host, only its check mode can predict such a module.
+            checked = DryRun()
+            result = await self._in_check_mode(checked)
+            self._dry_run.held = checked.held or self._dry_run.held
+        dry_run = self._dry_run
+        effects = {request.effect for request in dry_run.held} - {Effect.MODE}
+        if dry_run.has_tried and effects <= {Effect.STAGE, Effect.COMMIT, Effect.DISCARD}:
+            # The device has judged the edits. But a module that leaves the commit to a later task reports no change.
+            self.has_work = not result.get("failed") and bool(result.get("changed") or dry_run.uncommitted)
+        elif effects:
+            self.has_work = True
+            if result.get("failed"):  # it has stumbled over an assumed answer
+                dry_run.doubt = dry_run.doubt or _NEEDS_ANSWER
+            if effects == {Effect.REPLACE}:
+                result = await self._compared_by_module(result)
+        else:
+            self.has_work = bool(dry_run.held) and not dry_run.later_reads  # the mode or lock is all that it wants
+        self._result = result
+
+    def _in_check_mode(self, dry_run: DryRun) -> Awaitable[Result]:
+        return self._run({**self._args, "_ansible_check_mode": True}, dry_run)
+
+    async def _compared_by_module(self, result: Result) -> Result:
+        """Ask check mode whether a PUT changes anything. Some modules always send it, and let the device compare."""
+        dry_run = DryRun()
+        checked = await self._in_check_mode(dry_run)
+        if dry_run.held or checked.get("failed") or checked.get("skipped"):
+            return result
+        self.has_work = bool(checked.get("changed"))
+        return checked
+
+    def result(self, *, follows_change: bool) -> Result:
+        """Return the predicted result. The last part of its `diff` is what an apply compares and lets through."""
+        result, dry_run = self._result, self._dry_run
+        if not (dry_run.held or dry_run.doubt) and self._args["_ansible_module_name"].endswith(READERS):
+            return result
+        ignored = (Effect.MODE, Effect.SAVE) if self._may_save else (Effect.MODE,)
+        requests = [request.text for request in dry_run.held if request.effect not in ignored]
+        prediction = {
+            COMMANDS: commands_in(result),
+            REQUESTS: requests,
+            DOUBT: dry_run.doubt,
+            MAY_SAVE: self._may_save,
+            **_state_in(result, dry_run),
+        }
+        own: Any = result.get("diff") or []
+        # A diff that rests on assumed answers predicts nothing.
+        diffs = [] if dry_run.held and not dry_run.has_tried else [own] if is_map(own) else own
+        acts = self.has_work or (self._may_save and follows_change and not result.get("failed"))
+        if acts and (result.get("failed") or not result.get("changed")):
+            # Only the device can say whether this counts as a change, as for a module without check mode.
+            result = {"skipped": True} | {key: result[key] for key in result.keys() & {"__backup__"}}
+        if acts or (dry_run.doubt and (result.get("changed") or result.get("skipped"))):
+            prediction["prepared"] = "\n".join(self._shown(requests))
+        return result | {"diff": [*diffs, prediction]}
+
+    def _shown(self, requests: list[str]) -> list[str]:
+        dry_run, lines = self._dry_run, list[str]()
+        if self._args["_ansible_diff"]:
+            lines += requests or commands_in(self._result) or [request.text for request in dry_run.held]
+        if self._may_save:
+            lines.append("(saves the configuration if it is modified)")
+        if dry_run.doubt:
+            lines.append(f"(further commands are undecided: {dry_run.doubt})")
+        return [*lines, _NO_UNDO]
 
 
-def only_shows(command: str) -> bool:
-    """Whether `command` is a single `show`, whose output at most passes known filters. They may be abbreviated."""
-    filtered = all(any(name.startswith(word) for name in _FILTERS) for word in _PIPE.findall(command))
-    return command.startswith("show") and filtered and not re.search(r"[\r\n;>&]", command.strip())
+def _state_in(result: Result, dry_run: DryRun) -> JsonObject:
+    """Return a checksum of what the module has found on the device and would change, if it says so."""
+    if "before" in result and dry_run.held:
+        return {DEVICE_STATE: _checksum(result["before"])}
+    if result.get("diff") and any(request.effect is Effect.REPLACE for request in dry_run.held):
+        return {REPLACED: _checksum(result["diff"])}
+    return {}
 
 
-class WouldWrite(BaseException):
-    """A probe was about to make an edit that it could not take back. No module catches a BaseException."""
+def _checksum(state: object) -> int:
+    """Return a checksum that ignores the order of keys and members. It is too short to reveal a secret in `state`."""
 
+    def text_of(value: object) -> str:
+        members = map(list, value.items()) if is_map(value) else value if is_list(value) else None
+        return repr(value) if members is None else f"[{','.join(sorted(map(text_of, members)))}]"
 
-class NetconfProbe:
-    """Passes a module's calls to `answer`, and lets it edit only a locked candidate. Raises WouldWrite.
-
-    A candidate that holds uncommitted edits cannot be locked (RFC 6241, 7.5), so only the module's own are discarded.
-    """
-
-    def __init__(self, answer: Callable[[str, Any, Any], JsonObject]) -> None:
-        self._answer = answer
-        self._is_locked = self._has_edits = False
-
-    def __enter__(self) -> Callable[[str, Any, Any], JsonObject]:
-        return self._call
-
-    def _call(self, method: str, args: Any, kwargs: Any) -> JsonObject:
-        if method in _SENT_TO_CANDIDATE and (target := kwargs.get("target", "candidate")) != "candidate":
-            raise WouldWrite(f"edit-config of the datastore {target}")
-        if method in (*_SENT_TO_CANDIDATE, "discard_changes"):
-            if not self._is_locked and "error" in self._call("lock", (), {"target": "candidate"}):
-                raise WouldWrite("edit-config of the candidate, which cannot be locked: it may hold uncommitted edits")
-            self._has_edits = method != "discard_changes"
-        if method == "unlock" and self._has_edits:
-            self._call("discard_changes", (), {})
-        answer = self._answer(method, args, kwargs)
-        if method in ("lock", "unlock") and "error" not in answer and kwargs.get("target", "candidate") == "candidate":
-            self._is_locked = method == "lock"
-        return answer
-
-    def __exit__(self, *_: object) -> None:
-        if self._is_locked:
-            self._call("unlock", (), {"target": "candidate"})
+    return zlib.crc32(text_of(state).encode()) & 0xFFFF
 
 
 def write_no_backup(action: Any, args: ModuleOptions) -> None:

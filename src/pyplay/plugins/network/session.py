@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import json
 import pickle
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import partial
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -14,12 +14,14 @@ from urllib.error import HTTPError
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.api.resolved_options import ResolvedOptions
 from pyplay.plugins.network.cli import CliConnection, Shell
-from pyplay.plugins.network.httpapi import open_within
+from pyplay.plugins.network.confinement import confined
+from pyplay.plugins.network.gate import DryRun, Gate, Review, Stopped
+from pyplay.plugins.network.httpapi import HttpConnection, open_within
 from pyplay.plugins.network.link import SessionLost
 from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Hashable, Mapping
+    from collections.abc import Generator, Hashable, Mapping
 
     from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
     from pyplay.plugins.loading.class_plugins import PluginFile
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
 
 _NO_SUCH_METHOD, _INTERNAL_ERROR = -32601, -32603  # JSON-RPC 2.0, whose codes modules test
 _CLOSE_SECONDS = 5
+_CONTAINERS = (dict, list, set)
 _LEVELS = {"log": "vvvv", "error": "vvvv"}  # an `error` comes with an exception, which says the same
 
 
@@ -43,23 +46,57 @@ class TaskOptions(NamedTuple):
 class Session:
     """The connection plugin in `file`, which is created when it is first called. One thread at a time may use it.
 
-    `broken_off` counts the failed calls that the device may have carried out in part: those that have lost the session,
-    and edits on a command line, which go line by line.
+    `is_broken_off` says that the current call has failed after it may have changed the device.
     """
 
     def __init__(self, plugins: DevicePlugins, file: PluginFile, link: Link) -> None:
         self._plugins, self._file, self.link = plugins, file, link
         self._plugin: Any = None
         self._options: TaskOptions | None = None
-        self.broken_off = 0
+        self.gate, self.is_broken_off = Gate(self._keep_vendor_state), False
+        self._last_held_call: object = None
+
+    @contextmanager
+    def guarded(self, policy: DryRun | Review | None) -> Generator[None]:
+        """Put one call of a module or an action plugin under `policy`. The block ends early if the gate stops it."""
+        self.gate.policy, self.gate.sent, self.is_broken_off, self._last_held_call = policy, [], False, None
+        try:
+            yield
+        except Stopped:
+            if isinstance(policy, Review):
+                self.is_broken_off = any(request.changes_device for request in self.gate.sent)
+                self.link.failure = "the apply has stopped"  # nobody may commit half of an edit
+        finally:
+            if isinstance(policy, DryRun):
+                with suppress(SessionLost):
+                    policy.cleanup.close()
+            self.gate.policy = None
+
+    def _keep_vendor_state(self, dry_run: DryRun) -> None:
+        """Let an httpapi plugin forget the assumed answers after `dry_run`, such as that it holds a lock."""
+        if vendor := vars(self._plugin).get("httpapi"):
+            state: dict[str, Any] = vars(vendor)
+            saved = {key: copy.copy(value) if type(value) in _CONTAINERS else value for key, value in state.items()}
+            dry_run.cleanup.callback(state.update, saved)
 
     def answer(self, options: TaskOptions, method: str, args: Any, kwargs: Any) -> JsonObject:
-        """Call a method of the plugin, and return the `result` or the `error` as JSON-RPC does."""
-        answer = self._call(options, method, args, kwargs)
+        """Call a method of the plugin, and return the `result` or the `error` as JSON-RPC does. Raises Stopped."""
+        call, held = (method, repr(args), repr(kwargs)), self._held_changes()
+        if call == self._last_held_call:  # the module retries, because the assumed answer does not satisfy it
+            raise Stopped
+        with confined(None):
+            answer = self._call(options, method, args, kwargs)
+        self._last_held_call = call if self._held_changes() > held else None
         if "error" in answer and self.link.is_established:
+            changes = sum(request.changes_device for request in self.gate.sent)
+            # A command line takes an edit line by line, and keeps those before a rejected one.
             edits_lines = isinstance(self._plugin, CliConnection) and method.startswith("edit_")
-            self.broken_off += edits_lines or not self.is_usable
+            self.is_broken_off |= changes > 1 or (changes > 0 and edits_lines) or not self.is_usable
         return answer
+
+    def _held_changes(self) -> int:
+        policy = self.gate.policy
+        return sum(request.changes_device for request in policy.held) if isinstance(policy, DryRun) else 0
 
     def _call(self, options: TaskOptions, method: str, args: Any, kwargs: Any) -> JsonObject:
         try:
@@ -116,7 +153,8 @@ class Session:
         self.link.check()
         if is_other_task and not is_new and hasattr(plugin, "update_play_context"):
             try:
-                plugin.update_play_context(pickle.dumps(vars(options.context)))
+                with self.gate.opened():  # `enable` and `disable`
+                    plugin.update_play_context(pickle.dumps(vars(options.context)))
             except Exception as error:  # noqa: BLE001  # the device's mode is unknown now
                 self.link.fail(str(error))
         if is_other_task and isinstance(plugin, CliConnection):
@@ -131,12 +169,14 @@ class Session:
         members: dict[str, Any] = {"_update_connection_state": _do_nothing}  # it looks for a daemon's socket
         if kind == "network_cli":
             bases = (CliConnection, *bases)
-            members |= {"link": link, "ssh_type_conn": Shell(link)}
+            members |= {"link": link, "gate": self.gate, "ssh_type_conn": Shell(link, self.gate)}
         elif kind == "netconf":
             from pyplay.plugins.network import netconf  # noqa: PLC0415  # needs ncclient
 
-            module.manager = SimpleNamespace(connect=partial(netconf.connect, link))
+            module.manager = SimpleNamespace(connect=partial(netconf.connect, link, self.gate))
         else:
+            bases = (HttpConnection, *bases)
+            members["gate"] = self.gate
             module.open_url = partial(open_within, link, module.open_url)
         return self._plugins.create(self._file, type("Connection", bases, members), context, None)
 

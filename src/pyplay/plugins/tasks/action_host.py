@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.plugins.network.devices import Device
+    from pyplay.plugins.network.device import Device
     from pyplay.plugins.tasks.host_files import HostFiles
     from pyplay.source.shapes import Variables
     from pyplay.tasks.remote import TaskRemote
@@ -182,11 +182,12 @@ class TaskHost:
         """Call a method of a network device's session, and return the JSON-RPC response."""
         device = self._device
         assert device is not None  # noqa: S101  # only a device has a `socket_path`
-        if not device.only_reads(method, kwargs):
-            self.stop_plan("it sends the device something that may change it")
-        if method == "copy_file" and self._call.check_mode:  # net_put does not look at check mode
+        if method == "copy_file" and self._call.check_mode and not self._plans:  # net_put ignores check mode
             return {"result": None}
-        return self._wait(lambda: device.request(method, args, kwargs))
+        answer = self._wait(lambda: device.request(method, args, kwargs))
+        if device.has_held_back:
+            self.stop_plan("it sends the device something that may change it")
+        return answer
 
     def reset(self) -> None:
         """Close the connection, unless it is the local one that all hosts share."""

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     import threading
 
     from pyplay.plugins.loading.importer import Importer
-    from pyplay.plugins.network.devices import Device
+    from pyplay.plugins.network.device import Device
     from pyplay.plugins.tasks.plugin_code import PluginCode
     from pyplay.source.shapes import Result
     from pyplay.tasks.context import TaskContext

@@ -43,7 +43,8 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.content.collection_finder import ResolvedPlugin
     from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.plugins.network.devices import Device, Devices
+    from pyplay.plugins.network.device import Device
+    from pyplay.plugins.network.devices import Devices
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import OptionReader
@@ -93,13 +94,15 @@ class PluginRuntime:
 
     def device(self, reader: OptionReader, remote: TaskRemote, context: TaskContext, access: HostAccess) -> Device:
         """Return the network device that the task of `reader` runs on. Raises AuthorError."""
-        from pyplay.plugins.network.devices import Device, Devices  # noqa: PLC0415  # only for devices
+        from pyplay.plugins.network.device import Device  # noqa: PLC0415  # only for devices
+        from pyplay.plugins.network.devices import Devices  # noqa: PLC0415  # only for devices
 
         with self._devices_lock:
             devices = self._devices = self._devices or Devices(self._classes, self._threads, context.names, access)
         read = partial(read_options, sources=reader.sources, keywords=connection_keywords(reader.sources))
         file, route, become, values = devices.read(*reader.device_route(), read)
-        return Device(devices, remote, file, route, become, values, play_context(route, become))
+        plans = bool(context.options.planning)
+        return Device(devices, remote, file, route, become, values, play_context(route, become), plans=plans)
 
     def _prepare_action(self, file: PluginFile, seconds: float) -> PluginCode:
         """Return an action plugin, and import its libraries if that is safe."""

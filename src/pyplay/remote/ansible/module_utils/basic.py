@@ -259,8 +259,7 @@ class AnsibleModule(FileAttributes):
         self._check_locale()
         self._load_params()
         self._set_internal_properties()
-        signal.signal(signal.SIGTERM, _exit_on_signal)
-        signal.signal(signal.SIGHUP, _exit_on_signal)
+        self._catch_signals()
         given = set(self.params)
         self.__validate()
         if self.check_mode and not self.supports_check_mode:
@@ -280,6 +279,13 @@ class AnsibleModule(FileAttributes):
             locale.setlocale(locale.LC_ALL, "")
         except locale.Error:
             os.environ.update(LANG="C", LC_ALL="C", LC_MESSAGES="C")
+
+    def _catch_signals(self):
+        signal.signal(signal.SIGTERM, _exit_on_signal)
+        signal.signal(signal.SIGHUP, _exit_on_signal)
+
+    def _at_exit(self, function, *args):
+        atexit.register(function, *args)
 
     def _set_cwd(self):
         """Leave a working directory that is gone or cannot be read, and return the working directory."""
@@ -388,7 +394,7 @@ class AnsibleModule(FileAttributes):
                 "_ansible_system_tmpdirs": _task_argument("system_tmpdirs"),
             }
             self._tmpdir = scratch.make_directory(scratch.places_in(arguments), "ansible-moduletmp-", executable=True)
-            atexit.register(_remove_own_directory, self._tmpdir, os.getpid())
+            self._at_exit(_remove_own_directory, self._tmpdir, os.getpid())
         return self._tmpdir
 
     def get_bin_path(self, arg, required=False, opt_dirs=None):
