@@ -239,12 +239,17 @@ def test_script_runs_and_leaves_nothing(bench: Bench, tmp_path: Path) -> None:
     assert not Path(name).parent.exists()
 
 
-@pytest.mark.parametrize("task", ["script: s.sh", "raw: sh {directory}/s.sh; true"])
+def test_raw_ignores_the_environment_and_says_so(bench: Bench) -> None:
+    result = bench.run('raw: echo "<$WOMBAT>"\nenvironment: {WOMBAT: x}').result
+    assert result["stdout"] == "<>\n"
+    assert "environment" in result["warnings"][0]
+
+
 @pytest.mark.needs("ps")
-def test_the_environment_is_on_no_command_line(bench: Bench, tmp_path: Path, task: str) -> None:
+def test_the_environment_is_on_no_command_line(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "s.sh").write_text('#!/bin/sh\nprintf "%s|" "$A"; ps -ww -o args= -p $PPID\n')
     value = " wombat\n\n'\\n $HOME é\n"
-    result = bench.run(f"{task.format(directory=tmp_path)}\nenvironment: {json.dumps({'A': value})}").result
+    result = bench.run(f"script: s.sh\nenvironment: {json.dumps({'A': value})}").result
     seen, command_line = result["stdout"].split("|", 1)
     assert seen == value
     assert "s.sh" in command_line
@@ -395,3 +400,23 @@ def test_shell_refuses_to_turn_off_variable_expansion(bench: Bench) -> None:
     found = bench.run("shell: echo hi\nargs: {expand_argument_vars: false}")
     assert found.failed
     assert "expand_argument_vars" in found.result["msg"]
+
+
+@pytest.mark.parametrize("count", [1, 5])
+def test_a_tree_goes_through_links_to_directories_without_follow(bench: Bench, there: Path, count: int) -> None:
+    for name in ("site/css", "release", "shared"):
+        (there / name).mkdir(parents=True)
+    for number in range(count):
+        (there / f"site/css/{number}").touch()
+    (there / "current").symlink_to("release")
+    (there / "release/css").symlink_to("../shared")
+    text = f"- copy: {{src: {there}/site/, dest: {there}/current/, follow: false}}\n"
+    assert [(each.failed, each.changed) for each in bench.run_all(text * 2)] == [(False, True), (False, False)]
+    assert len(list((there / "shared").iterdir())) == count
+
+
+def test_a_tree_with_one_file_reports_that_file(bench: Bench, there: Path) -> None:
+    (there / "tree/a/b").mkdir(parents=True)
+    (there / "tree/a/b/f").touch()
+    (copied,) = bench.run_all(f"- copy: {{src: {there}/tree, dest: {there}/out/}}")
+    assert (copied.result["dest"], copied.result["state"]) == (f"{there}/out/tree/a/b/f", "file")

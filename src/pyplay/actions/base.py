@@ -127,11 +127,18 @@ class Remote(Protocol):
         ...
 
     async def raw(
-        self, command: str, *, executable: str | None = None, stdin: bytes = b"", terminal: bool = False
+        self,
+        command: str,
+        *,
+        executable: str | None = None,
+        stdin: bytes = b"",
+        terminal: bool = False,
+        with_environment: bool = True,
     ) -> Result:
         """Run a shell command line on the host, without using Python there. Return `rc`, `stdout` and `stderr`.
 
         With `terminal`, it runs on one if the setting `use_tty` applies. All its output is then in `stdout`.
+        `with_environment` says whether it gets the task's `environment`.
         """
         ...
 

@@ -39,7 +39,10 @@ async def run(call: ActionCall) -> Result:
         raise ActionFailed("no command given")
     if call.check_mode:
         return {"skipped": True}
-    result = {"changed": True, **await call.remote.raw(command, executable=text(args, "executable"), terminal=True)}
+    done = await call.remote.raw(command, executable=text(args, "executable"), terminal=True, with_environment=False)
+    result: Result = {"changed": True, **done}
+    if any(call.task.environment):  # as in Ansible: the host's shell may have no way to set variables
+        result["warnings"] = ["raw does not support the environment keyword: set the variables in the command line"]
     if result["rc"]:
         result.update(failed=True, msg="non-zero return code")
     return result

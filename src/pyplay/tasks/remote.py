@@ -391,7 +391,13 @@ class TaskRemote:
         return RunnerError(f"{error.reason}; it was killed on the host while the module was running")
 
     async def raw(
-        self, command: str, *, executable: str | None = None, stdin: bytes = b"", terminal: bool = False
+        self,
+        command: str,
+        *,
+        executable: str | None = None,
+        stdin: bytes = b"",
+        terminal: bool = False,
+        with_environment: bool = True,
     ) -> Result:
         """Run a shell command line on the host, without needing Python there. Return `rc`, `stdout` and `stderr`.
 
@@ -406,11 +412,12 @@ class TaskRemote:
         self._access.before_call()
         self._request.sent.append(CallStatus(CallState.SENT))
         live, shell = self._live_output(), executable or raw_commands.named_shell(destination)
+        environment = self._environment if with_environment else {}
         if destination.connection.plugin is not None:
-            argv = shells.with_arguments(shell or DEFAULT_SHELL, "-c", shells.exports(self._environment) + command)
+            argv = shells.with_arguments(shell or DEFAULT_SHELL, "-c", shells.exports(environment) + command)
             done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
             return self._raw_result(*done, destination)
-        raw = raw_commands.RawCommand(command, shell, self._environment, stdin, terminal and destination.start.use_tty)
+        raw = raw_commands.RawCommand(command, shell, environment, stdin, terminal and destination.start.use_tty)
         started = await raw.start(connection, destination)
         if isinstance(started, Completed):
             return self._raw_result(*started, destination)

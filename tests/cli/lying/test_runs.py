@@ -270,9 +270,10 @@ def test_the_default_of_a_prompt_is_not_rendered_twice(pyplay: CommandLine) -> N
 
 def test_a_host_adds_no_command_to_a_task_on_the_controller(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"ansible_env": {"A=1; touch ran; B": "1", "C": "c"}, "ansible_home": "touch ran --"})
+    pyplay.write({"test.sh": '#!/bin/sh\ntest "$C" = c\n'})
     tasks = """
     - evil:
-    - {raw: 'test "$C" = c', environment: "{{ ansible_env }}"}
+    - {script: test.sh, environment: "{{ ansible_env }}"}
     - {ping: , vars: {ansible_python_interpreter: "{{ ansible_home }}/bin/python"}, register: r, ignore_errors: true}
     - assert: {that: "'not a plain program name' in r.msg"}
     """
