@@ -77,20 +77,16 @@ def test_an_unreadable_inventory_or_playbook_stands_in_the_way(pyplay):
 def test_each_difference_is_found(pyplay):
     pyplay.write(
         {
-            "roles/r/library/ping.py": "",
-            "roles/r/tasks/main.yml": "[]",
             "more.yml": "- {ping: , run_once: '{{ once }}', any_errors_fatal: true}",
             "site.yml": """
                 - hosts: all
                   vars_prompt: [{name: asked}]
-                  roles: [r]
                   tasks:
-                    - {raw: id, environment: {A: b}, delegate_to: bastion, notify: "h {{ item }}", loop: "[1]"}
+                    - {raw: id, delegate_to: bastion, notify: "h {{ item }}", loop: "[1]"}
                     - git: {repo: a, dest: "{{ a | union(b) }}"}
                     - git: {repo: a, dest: "{{ a | union(b) | sort }}", force: true}
                     - block: [include_tasks: more.yml]
                       rescue: [ping: ]
-                    - {apt: {name: "nginx=1.*"}, with_fileglob: ["sites/*/conf"]}
                     - mount: {path: swap, src: /swap, fstype: swap, state: present}
                   handlers: [{name: h, include_tasks: guarded.yml}]
                 """,
@@ -100,7 +96,7 @@ def test_each_difference_is_found(pyplay):
     done = pyplay("doctor", "-i", "a,b,c,d,e,f", "site.yml", ANSIBLE_SKIP_TAGS="always")
     found = section(done, "can change a host")
     assert [name for name, text in DIFFERENCES.items() if text not in found] == [], done.out
-    assert "site.yml:8" not in found
+    assert "site.yml:7" not in found
 
 
 def test_the_guide_has_no_difference_that_the_doctor_forgets():
@@ -123,7 +119,7 @@ def test_files_that_only_a_run_can_name(pyplay):
     pyplay.write(
         {
             "site.yml": f"- {{hosts: all, tasks: {tasks}}}",
-            "Debian.yml": "- {raw: id, environment: {A: b}}",
+            "Debian.yml": "- {raw: id, delegate_to: bastion}",
             "t.j2": "{{ 1 | nope }}",
         }
     )

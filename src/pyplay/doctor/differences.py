@@ -3,14 +3,10 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.engine.render import flattened
 from pyplay.graph.preview import loop_variables
-from pyplay.graph.variables import templates_in
 from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.model import TaskKind
 from pyplay.source.booleans import read_boolean
 from pyplay.source.prefixes import short_name
@@ -18,10 +14,10 @@ from pyplay.source.text import origin_of
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterator
 
     from pyplay.diagnostics.model import Origin
-    from pyplay.playbook.model import Play, Role, Task
+    from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
 DIFFERENCES = {
@@ -34,13 +30,9 @@ DIFFERENCES = {
     "run_once_template": "a `run_once` that renders to the text 'no' or 'false' runs on every host, not once",
     "skip_tags": "skipping the tag `always` or `tagged` does not stop handlers, as it does in ansible-core",
     "loop_text": "a loop over text that holds a list goes through its items, as in ansible-core 2.18",
-    "library": "a role's module overrides the built-in one only in that role, not in everything loaded later",
     "set_order": "`union`, `intersect` and `difference` keep the order of first appearance, not hash order",
     "prompt": "a prompt without an answer or a default is undefined, not None",
     "git": "`git` without `force` fails on a branch with local commits; ansible-core discards them",
-    "raw": "`environment` applies to `raw`; ansible-core ignores it there",
-    "fileglob": "wildcards in the directory of a `fileglob` lookup match; ansible-core finds no file",
-    "apt_wildcard": "`apt` keeps an installed version that matches the wildcard; ansible-core takes the newest match",
     "swap": "`mount` with `path: swap` keeps an entry for each `src`; ansible-core replaces the last one",
     "handler_rescue": "`rescue` runs in a file that a handler includes; ansible-core fails the host",
 }
@@ -51,23 +43,14 @@ UNSEEN = (
 )
 SET_FILTERS = frozenset({"union", "intersect", "difference"})
 _CORE_FORKS = 5
-_FILEGLOB_CALL = re.compile(r"""fileglob["']\s*,([^)]*)""")
-_WILD_DIRECTORY = re.compile(r"[*?][^\s,]*/")
-_WILD_VERSION = re.compile(r"\w=[\w.:~+-]*\*")
 
 Found = tuple[str, "Origin | str | None"]
 
 
 def of_project(project: Project) -> Iterator[Found]:
-    """Yield the differences that the settings and roles meet, each with its place."""
+    """Yield the differences that the settings meet, each with its place."""
     if {"always", "tagged"} & set(project.options.skip_tags):
         yield "skip_tags", project.settings.origins.get("tags_skip")
-    for role in project.loader.roles.values():
-        yield from (("library", str(file)) for file in _overrides(role))
-
-
-def _overrides(role: Role) -> Iterable[Path]:
-    return (file for file in sorted(Path(role.path, "library").glob("*")) if is_builtin(file.stem))
 
 
 def of_play(project: Project, play: Play, host_count: int) -> Iterator[Found]:
@@ -94,20 +77,10 @@ def of_task(play: Play, task: Task, *, rescued: bool) -> Iterator[str]:
         "run_once_template": isinstance(task.run_once, str) and has_template(task.run_once),
         "loop_text": isinstance(task.loop, str) and task.loop.lstrip().startswith("["),
         "git": action == "git" and not read_boolean(task.args.get("force")),
-        "raw": action == "raw" and task.environment,
-        "fileglob": any(_WILD_DIRECTORY.search(pattern) for pattern in _fileglob_patterns(task)),
-        "apt_wildcard": action in ("apt", "package") and _WILD_VERSION.search(str([*task.args.values(), task.loop])),
         "swap": task.resolved_action == "ansible.posix.mount" and "swap" in map(task.args.get, ("path", "name")),
         "handler_rescue": rescued and task.kind is TaskKind.HANDLER,
     }
     return (name for name, is_met in met.items() if is_met)
-
-
-def _fileglob_patterns(task: Task) -> Iterator[str]:
-    if short_name(task.loop_with or "") == "fileglob":
-        yield from map(str, flattened(task.loop))
-    for template in templates_in([dict(task.args), dict(task.vars), task.loop]):
-        yield from _FILEGLOB_CALL.findall(template)
 
 
 def _may_be_set(keyword: object) -> bool:
