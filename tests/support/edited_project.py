@@ -12,13 +12,40 @@ from dataclasses import dataclass, field, replace
 
 HOSTS = ("one", "two", "three")
 PLAYBOOKS = ("site.yml", "more.yml")
-KINDS = ("file", "guarded", "listed", "from_inventory", "from_file", "lines", "peers")
+KINDS = (
+    "from_option", "dormant", "listed", "from_environment", "file", "guarded", "from_inventory", "from_file", "lines",
+    "peers", "from_group_vars", "from_vars_file", "from_directory", "from_option_file",
+)  # fmt: skip
 PLACES = ("play", "role", "include")
 EDITS = ("add", "delete", "rename", "move", "item", "switch", "content", "host", "role", "playbook", "play")
 _KILL = """import json, os, sqlite3
 for (body,) in sqlite3.connect('.pyplay/ledger.db').execute('SELECT body FROM pyplay_holders').fetchall():
     os.kill(json.loads(body)['pid'], 9)
 """
+
+
+@dataclass
+class Inputs:
+    """All that a command gets: the texts of files, options, and environment variables. Each key is one source."""
+
+    files: dict[str, str | list[str]]  # a list holds the names of the empty files in a directory
+    options: dict[str, str]
+    environ: dict[str, str]
+
+    def sources(self):
+        return {*self.files, *self.options, *self.environ}
+
+    def without(self, source):
+        parts = (self.files, self.options, self.environ)
+        return Inputs(*({name: value for name, value in part.items() if name != source} for part in parts))
+
+    def write(self, pyplay):
+        for directory in ("roles", "items", "group_vars"):
+            shutil.rmtree(pyplay.root / directory, ignore_errors=True)
+        for name in ("included.yml", "groups.sh", "hosts.ini"):
+            (pyplay.root / name).unlink(missing_ok=True)
+        for name, content in self.files.items():
+            pyplay.write({name: content} if isinstance(content, str) else {f"{name}/{each}": "" for each in content})
 
 
 @dataclass(frozen=True)
@@ -36,7 +63,7 @@ class Task:
         """Return the content of each resource that the task asks for on `host`."""
         if self.kind == "guarded":
             return {f"{host}/it.{self.key}": "0"}
-        if not self.is_on:
+        if not self.is_on or self.kind == "dormant":
             return {}
         if self.kind in ("lines", "peers"):
             return {
@@ -46,13 +73,17 @@ class Task:
             f"{host}/{item}.{self.key}": str(self.version) for item in (["it"] if self.kind == "file" else self.items)
         }
 
-    def written(self, accident):
+    def written(self):
         """Return the task as it stands in a playbook, after those that it needs."""
         key, name = self.key, {"name": f"{self.key} {self.renamings}"}
         path = f"{{{{ root }}}}/{'it' if self.kind in ('file', 'guarded') else '{{ item }}'}.{key}"
         if self.kind == "guarded":
             guarded = {"copy": {"dest": path, "content": "0"}, "when": f"not found_{key}.stat.exists"}
             return [{"stat": {"path": path}, "register": f"found_{key}"}, name | guarded]
+        if self.kind == "dormant":  # it never finds anything to do, and could write any file
+            search = {"find": {"paths": "{{ root }}"}, "register": f"found_{key}", "when": False}
+            loop = f"{{{{ found_{key}.files | default([]) }}}}"
+            return [search, name | {"copy": {"dest": "{{ item.path }}", "content": ""}, "loop": loop}]
         task = name | {"copy": {"dest": path, "content": str(self.version)}, "when": f"on_{key}"}
         if self.kind in ("lines", "peers"):
             task = name | {
@@ -60,14 +91,18 @@ class Task:
                 "when": f"on_{key}",
             }
         loops = {"listed": sorted(self.items), "lines": sorted(self.items), "peers": "{{ ansible_play_hosts }}"}
+        loops["from_directory"] = (
+            f"{{{{ query('fileglob', 'items/{key}/*') | map('basename') | reject('eq', 'README') }}}}"
+        )
         if self.kind != "file":
             task["loop"] = loops.get(self.kind, f"{{{{ items_{key} | default([]) }}}}")
+        if self.kind == "from_environment":
+            value = f"{{{{ lookup('env', 'ITEMS_{key}') | default('[]', true) | from_json }}}}"
+            return [{"set_fact": {f"items_{key}": value}}, task]
         if self.kind != "from_file":
             return [task]
         load = {"include_vars": f"{{{{ playbook_dir }}}}/items/{key}.yml"}
-        guard = (
-            {"block": [load], "rescue": [{"debug": {}}]} if accident == "rescued" else load | {"ignore_errors": True}
-        )
+        guard = {"block": [load], "rescue": [{"debug": {}}]} if self.version % 2 else load | {"ignore_errors": True}
         return [guard, task]
 
 
@@ -83,6 +118,11 @@ class Project:
         tasks = [task for task in self.tasks if task.playbook == playbook]
         wanted = (task.wants(host, self.members) for task in tasks for host in self.members)
         return {name: content for each in wanted for name, content in each.items()}
+
+    def dormant_tasks(self, playbook):
+        """Return the dormant tasks, each with all that its address is made of."""
+        tasks = (task for task in self.tasks if task.kind == "dormant" and task.playbook == playbook)
+        return {(task.key, task.place, task.renamings, self.play_renamings, self.role_renamings) for task in tasks}
 
     def is_guarded(self, resource):
         return any(task.kind == "guarded" and resource.endswith(f".{task.key}") for task in self.tasks)
@@ -113,21 +153,18 @@ class Project:
             }
             self.tasks[which % len(self.tasks)] = replace(task, **changes[edit])
 
-    def write(self, pyplay, playbook, accident, closed_port):
-        """Write the inventory and `playbook`, as they are during `accident`."""
-        for directory in ("roles", "items"):
-            shutil.rmtree(pyplay.root / directory, ignore_errors=True)
+    def inputs(self, root, playbook, accident, closed_port):
+        """Return the inputs of `playbook`, as they are during `accident`. The hosts and the ledger are in `root`."""
         tasks, role = [task for task in self.tasks if task.playbook == playbook], f"role{self.role_renamings}"
-        at = {
-            place: [each for task in tasks if task.place == place for each in task.written(accident)]
-            for place in PLACES
-        }
-        kill = [{"command": {"argv": [sys.executable, "-c", _KILL], "chdir": str(pyplay.root)}}] * (accident == "kill")
+        at = {place: [each for task in tasks if task.place == place for each in task.written()] for place in PLACES}
+        kill = [{"command": {"argv": [sys.executable, "-c", _KILL], "chdir": str(root)}}] * (accident == "kill")
         play = {
             "name": f"Play {self.play_renamings}",
             "hosts": "web",
             "gather_facts": False,
-            "vars": {f"on_{task.key}": task.is_on for task in tasks},
+            "vars": {f"on_{task.key}": task.is_on for task in tasks}
+            | {"root": f"{root}/hosts/{{{{ inventory_hostname }}}}"},
+            "vars_files": [f"items/{task.key}.yml" for task in tasks if task.kind == "from_vars_file"],
             "roles": [role] * bool(at["role"]),
             "tasks": [*at["play"], *kill, *[{"include_tasks": "included.yml"}] * bool(at["include"])],
         }
@@ -139,14 +176,30 @@ class Project:
         dead = f"ansible_connection=ssh ansible_host=127.0.0.1 ansible_port={closed_port}" * (accident == "dead")
         files = {
             playbook: json.dumps([play]),
-            f"roles/{role}/tasks/main.yml": json.dumps(at["role"]),
-            "included.yml": json.dumps(at["include"]),
             "groups.sh": "#!/bin/sh\n" + ("exit 1" if accident == "source" else f"echo '{json.dumps(groups)}'"),
             "hosts.ini": f"two {dead}\nthree\n[web]\none\n[all:vars]\nansible_connection=local\n"
-            f"ansible_python_interpreter='{sys.executable}'\nroot={{{{ playbook_dir }}}}/hosts/{{{{ inventory_hostname }}}}\n",
+            f"ansible_python_interpreter='{sys.executable}'\n",
         }
-        if accident not in ("ignored", "rescued"):
-            files |= {
-                f"items/{task.key}.yml": json.dumps(items[task.key]) for task in tasks if task.kind == "from_file"
-            }
-        pyplay.write(files)
+        if at["role"]:
+            files |= {f"roles/{role}/tasks/main.yml": json.dumps(at["role"]), f"roles/{role}/meta/main.yml": "{}"}
+        if at["include"]:
+            files["included.yml"] = json.dumps(at["include"])
+        inputs = Inputs(files, {option: option for option in ("-ihosts.ini", "-igroups.sh")}, {})
+        for task in tasks:
+            _add_items(inputs, task, json.dumps(items[task.key]))
+        return inputs
+
+
+def _add_items(inputs, task, variables):
+    """Add the source from which `task` takes its items."""
+    key, kind = task.key, task.kind
+    if kind in ("from_file", "from_vars_file", "from_option_file"):
+        inputs.files[f"items/{key}.yml"] = variables
+    if kind in ("from_option", "from_option_file"):
+        inputs.options[f"-e {key}"] = "-e" + (variables if kind == "from_option" else f"@items/{key}.yml")
+    elif kind == "from_group_vars":
+        inputs.files[f"group_vars/web/{key}.yml"] = variables
+    elif kind == "from_directory":
+        inputs.files[f"items/{key}"] = ["README", *task.items]
+    elif kind == "from_environment":
+        inputs.environ[f"ITEMS_{key}"] = json.dumps(sorted(task.items))

@@ -36,11 +36,6 @@ class VarsFiles:
         self._merging = context.settings.hash_behaviour == "merge"
         self._paths_by_host: dict[str, tuple[str, ...]] = {}
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
-        self._unread: dict[str, str] = {}
-
-    def unread(self, host: str) -> str:
-        """Return the first file that was skipped for `host`, as it is written in the play, or ""."""
-        return self._unread.get(host if self.varying else "", "")
 
     def read(self, hosts: Iterable[str]) -> list[str]:
         """Load the files for `hosts`, or once for all hosts if the names do not vary.
@@ -75,7 +70,6 @@ class VarsFiles:
 
     def _read(self, host: str) -> None:
         found = [(choices, self._path(choices, host)) for choices in self._entries]
-        self._unread[host] = next((str(choices[0]) for choices, path in found if path is None and choices), "")
         for names, path in found:
             read_log.note(read_log.VARS_FILE, " or ".join(map(str, names)), path or "")
         paths = tuple(path for _, path in found if path is not None)

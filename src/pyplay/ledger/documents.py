@@ -46,6 +46,15 @@ PROJECTS = "projects"
 SOURCES = "sources"
 """One document per set of inventory sources, with their names. Its own name is the value of `Claim.sources`."""
 
+RENEWALS = "renewals"
+"""One document per stack and scope: a list of runs, each with the `claims` that it was the last to make or renew."""
+
+READS, TASKS = "reads", "tasks"
+"""What such a run has read for a host, and which tasks it had. Each is named by the digest of its body."""
+
+WANTED = "wanted"
+"""One document per stack. By host, it has the `latest` run, and the `earlier` run of each claim it did not want."""
+
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
 

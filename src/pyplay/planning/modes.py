@@ -19,8 +19,9 @@ def plain_mode(ledger_view: LedgerView | None = None) -> RunMode:
     """Return a `PlainMode`, or with a ledger a `RecordMode`."""
     if ledger_view is not None:
         from pyplay.planning.lifecycle.record_mode import RecordMode  # noqa: PLC0415  # see the docstring
+        from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
 
-        return RecordMode(ledger_view)
+        return ReadLoggingMode(RecordMode(ledger_view))
     from pyplay.planning.lifecycle.plain_mode import PlainMode  # noqa: PLC0415  # see the docstring
 
     return PlainMode()
@@ -36,5 +37,7 @@ def guard_mode(playbooks: Sequence[str]) -> RunMode:
 def plan_mode(journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool) -> RunMode:
     """Return a `PlanMode`."""
     from pyplay.planning.predict.plan_mode import PlanMode  # noqa: PLC0415  # see the docstring
+    from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
 
-    return PlanMode(journal, ledger_view, only_shown=only_shown)
+    mode = PlanMode(journal, ledger_view, only_shown=only_shown)
+    return mode if ledger_view is None else ReadLoggingMode(mode)

@@ -12,7 +12,7 @@ from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.remote.module_utils.no_log import texts_in
-from pyplay.source import inputs
+from pyplay.source import inputs, read_log
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.startup.dataclass import replace
 from pyplay.templating.atoms import Placeholder
@@ -20,6 +20,7 @@ from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE, is_secret_store
 from pyplay.templating.marks import is_lazy
+from pyplay.templating.noted_reads import note_lookup
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import Undefined, UndefinedUse
 from pyplay.templating.values import finish, plain, plain_keeping_trust
@@ -71,6 +72,7 @@ def run_lookup(
     This is the list that a `with_<name>` loop iterates over. Raises LookupFailed, UndefinedUse or one of pyplay's
     errors.
     """
+    note_lookup(name)
     call = lookup_call(templar, wantlist=wantlist)
     function = find_lookup(templar, name)
     decrypted_texts: list[str] = []  # the contents of the encrypted files that the lookup reads
@@ -138,6 +140,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
             raise
         if errors == "strict":
             return templar.environment.state.tolerate(error)
+        read_log.note(read_log.STATE, f"the lookup `{name}` failed, and that was ignored")
         if errors == "warn":
             message = f"lookup '{name}' failed: {error}"
             templar.notices.append(Diagnostic("lookup-failed", message, severity=Severity.WARNING))

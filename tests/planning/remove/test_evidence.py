@@ -6,8 +6,9 @@ import json
 import shutil
 
 import pytest
+from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NOT_ASKED_FOR, TASK_IS_GONE, Evidence, judge
+from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NO_RECORD, NOT_ASKED_FOR, TASK_IS_GONE, Evidence, judge
 
 
 @pytest.mark.parametrize(
@@ -18,6 +19,8 @@ from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NOT_ASKED_FOR, TASK_I
         (Evidence(is_evaluated=True), True, NOT_ASKED_FOR),
         (Evidence(is_in_play=False, has_same_sources=True), True, HOST_HAS_LEFT),
         (Evidence(is_in_play=False, is_evaluated=True), False, "it was recorded without its inventory sources"),
+        (Evidence(is_evaluated=True, has_record=False), False, NO_RECORD),
+        (Evidence(task_exists=False, has_record=False), True, TASK_IS_GONE),
         (Evidence(gap="missing", task_exists=False), False, "missing"),
         (Evidence(gap="missing", is_evaluated=True), False, "missing"),
         (Evidence(gap="missing", is_in_play=False, has_same_sources=True), False, "missing"),
@@ -27,38 +30,7 @@ def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
     assert judge(evidence) == (has_ended, reason)
 
 
-def copy(name, **keywords):
-    return {"name": name, "copy": {"dest": f"{{{{ playbook_dir }}}}/t/{name}", "content": "x"}, **keywords}
-
-
-def write(pyplay, *plays):
-    pyplay.write(
-        {"t/.keep": "", "site.yml": json.dumps([{"hosts": "all", "gather_facts": False} | each for each in plays])}
-    )
-
-
-def apply(pyplay, *words):
-    done = pyplay("apply", "site.yml", "-clocal", "--auto-approve", *words)
-    assert done.code == 0, done
-    return done.out
-
-
-def judged(pyplay, *words):
-    """Return the fate and the evidence of each file that a prune lists."""
-    done = pyplay("plan", "site.yml", "-clocal", "--prune", "--json", *words)
-    removals = (each for group in json.loads(done.out)["orphans"]["groups"] for each in group["removals"])
-    return {each["id"].rpartition("/")[2]: f"{each['fate']}: {each['evidence']}" for each in removals}
-
-
-def check(found, expected):
-    assert found.keys() == expected.keys()
-    assert {name: text for name, text in found.items() if expected[name] not in text} == {}
-    assert {name for name in found if found[name].startswith("remove")} == {
-        name for name in expected if expected[name] in (TASK_IS_GONE, NOT_ASKED_FOR, HOST_HAS_LEFT)
-    }
-
-
-def test_only_wishes_are_evidence(pyplay):
+def test_only_configuration_is_evidence(pyplay):
     conditions = {
         "wish": ("on", NOT_ASKED_FOR),
         "decided": (["probe.stat.exists", "on"], NOT_ASKED_FOR),
@@ -86,7 +58,7 @@ def test_only_wishes_are_evidence(pyplay):
 
 
 @pytest.mark.long
-def test_the_kind_of_machine_selects_among_wishes(pyplay):
+def test_the_kind_of_machine_selects_configuration(pyplay):
     pyplay.write({"Linux.yml": "names: [a, b]", "Darwin.yml": "names: [a, b]"})
     tasks = [{"include_vars": "{{ ansible_facts['system'] }}.yml"}, copy("{{ item }}", loop="{{ names }}")]
     write(pyplay, {"gather_facts": True, "gather_subset": "min", "tasks": tasks})
@@ -214,11 +186,11 @@ WANT = {"set_fact": {"wanted": True}}
         ({"pre_tasks": [{"block": [PROBE | {"failed_when": "probe.stat.exists"}], "rescue": [WANT]}]}, "`wanted` comes"),
         ({"pre_tasks": [PROBE, {"include_tasks": "{{ probe.stat.exists }}.yml"}]}, "may include other tasks"),
         ({"pre_tasks": [PROBE, {"include_role": {"name": "r", "public": True}, "when": "probe.stat.exists"}]}, "a role"),
-        ({"pre_tasks": [PROBE, {"group_by": {"key": "has_{{ probe.stat.exists }}"}}]}, "'group_by' loads variables"),
+        ({"pre_tasks": [PROBE, {"group_by": {"key": "has_{{ probe.stat.exists }}"}}]}, "group has_True does not exist"),
     ],
     ids=["handler", "rescue", "include", "public role", "group_by"],
 )  # fmt: skip
-def test_a_variable_that_the_hosts_state_has_left_unset_is_no_wish(pyplay, play, missing):
+def test_a_variable_that_the_hosts_state_has_left_unset_is_no_evidence(pyplay, play, missing):
     files = {
         "True.yml": json.dumps([WANT]),
         "False.yml": "[debug: ]",
@@ -236,13 +208,13 @@ def test_a_variable_that_the_hosts_state_has_left_unset_is_no_wish(pyplay, play,
 @pytest.mark.parametrize(
     ("lost", "missing"),
     [
-        ("roles/r/tasks", "the role's directory is empty"),
-        ("shared", "the link group_vars/all.yml leads nowhere"),
+        ("roles/r/tasks", "tasks/main.yml of the role r is missing"),
+        ("shared", "the file group_vars/all.yml is missing"),
         ("cache", "which has no cached facts"),
         ("api", "cloud.sh, which is not in use or empty"),
     ],
 )
-def test_an_input_that_is_silently_missing_is_no_wish(pyplay, lost, missing):
+def test_an_input_that_is_silently_missing_is_no_evidence(pyplay, lost, missing):
     pyplay.write({
         "ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\n",
         "inventory/1": "a\n",

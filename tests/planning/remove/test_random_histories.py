@@ -1,5 +1,8 @@
 """A project is edited, meets accidents, and is planned, applied, pruned, undone and destroyed. A model judges the disk.
 
+Any one source that an apply has read may be withheld from a prune. Older checkouts prune, and saved plans come late.
+The model fails if something wanted is lost, and also if something that was dropped on purpose stays.
+
 PYPLAY_EXAMPLES sets the number of examples of the slow test; `--hypothesis-profile=explore` draws new ones.
 """
 
@@ -9,8 +12,12 @@ import json
 import os
 import re
 import socket
+import subprocess
 import tempfile
 from collections import defaultdict
+from copy import deepcopy
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -20,7 +27,7 @@ from hypothesis import HealthCheck, Phase, note, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
-ACCIDENTS = ("source", "forgotten source", "ignored", "rescued", "limit", "dead", "kill")
+ACCIDENTS = ("source", "limit", "dead", "kill")
 NUMBERS = st.integers(0, 20)
 CHANGES = st.lists(
     st.tuples(st.sampled_from((*EDITS, "delete", "item", "by hand")), NUMBERS, NUMBERS), min_size=1, max_size=4
@@ -44,6 +51,9 @@ class History(RuleBasedStateMachine):
         possible_claims: The same for those that it may claim.
         disturbed: The resources that something else has changed since an apply has last seen to them.
         last_run: What the last apply has changed, with the contents before and after.
+        read: By stack, the sources that its last complete apply and all later ones have had.
+        dormant: By stack and resource, the dormant tasks that have existed whenever the resource was applied. Any other
+            may be the resource's own task under a new name, and so may keep it.
     """
 
     def __init__(self):
@@ -60,6 +70,7 @@ class History(RuleBasedStateMachine):
             set(),
         )
         self.claims, self.possible_claims, self.last_run = defaultdict(set), defaultdict(set), {}
+        self.read, self.dormant, self.in_git = defaultdict(set), {}, False
 
     def teardown(self):
         self.closed.close()
@@ -83,13 +94,36 @@ class History(RuleBasedStateMachine):
                     self.theirs.discard(name)
                     self.written.pop(name, None)
 
-    def run(self, stack, *words, accident=""):
-        """Run a command. Return how it ended, and what it has changed, with the contents before and after."""
-        self.project.write(self.pyplay, stack, accident, self.closed.getsockname()[1])
-        inventory = ["-ihosts.ini"] + ["-igroups.sh"] * (accident != "forgotten source")
+    def git(self, *words):
+        identity = "-c", "user.name=test", "-c", "user.email=test@example.com"
+        subprocess.run(
+            ["git", *identity, *words], cwd=self.pyplay.root, env=self.pyplay.environ, check=True, capture_output=True
+        )
+
+    def inputs(self, stack, accident=""):
+        return self.project.inputs(self.pyplay.root, stack, accident, self.closed.getsockname()[1])
+
+    def prepare(self, stack, accident="", withheld=""):
+        """Write and commit the project, and then take a source away. Return what runs a command with the rest."""
+        inputs = self.inputs(stack, accident)
+        if self.in_git:
+            inputs.write(self.pyplay)
+            self.git("add", "--all")
+            self.git("commit", "--allow-empty", "--message=edit")
+        inputs = inputs.without(withheld)
+        inputs.write(self.pyplay)
+        options = ["-clocal", *inputs.options.values(), *["--limit=!two"] * (accident == "limit")]
+        note(f"{accident} {withheld} {self.project}")
+        return lambda *words, checkout=self.pyplay: checkout(*words, *options, **inputs.environ)
+
+    def run(self, stack, *words):
+        return self.observe(partial(self.prepare(stack), *words))
+
+    def observe(self, command):
+        """Run `command`. Return how it ended, and what it has changed, with the contents before and after."""
         before = self.disk()
-        done = self.pyplay(*words, *inventory, *["--limit=!two"] * (accident == "limit"))
-        note(f"$ {words} {accident}\n{done.out}{done.err}")
+        done = command()
+        note(f"$ {command.args}\n{done.out}{done.err}")
         after = self.disk()
         changed = {
             name: (before.get(name), after.get(name)) for name in before | after if before.get(name) != after.get(name)
@@ -112,7 +146,7 @@ class History(RuleBasedStateMachine):
         assert counted(done.out, "Applied:", "created", "updated") + sum(reverted[2:]) == len(changed) - removed
         assert counted(done.out, "Applied:", "created") <= created
 
-    def check_wishes_are_kept(self, changed, wanted):
+    def check_wanted_is_kept(self, changed, wanted):
         lost = [name for name in wanted if name in changed and changed[name][1] is None]
         assert not lost, f"the project still asks for {lost}"
 
@@ -120,20 +154,25 @@ class History(RuleBasedStateMachine):
         other = PLAYBOOKS[stack == PLAYBOOKS[0]]
         return self.claims[other] & self.project.wants(other).keys(), self.claims[other] | self.possible_claims[other]
 
-    def check_nothing_is_left(self, stack, wanted):
+    def check_nothing_is_left(self, stack, wanted, dormant=frozenset()):
         """Check that what only `stack` has claimed is gone, unless it is `wanted`, or is not as an apply left it."""
         disk, ended = self.disk(), self.claims[stack] - wanted - self.of_other_stack(stack)[1]
         left = [name for name in ended if name in self.written and disk.get(name) == self.written[name]]
+        left = [name for name in left if dormant <= self.dormant[stack, name]]
         assert not left, f"a fresh host would not have {left}"
         for name in self.possible_claims[stack] - wanted:
             self.written.pop(name, None)  # it may have been forgotten
         self.claims[stack] &= wanted
-        self.possible_claims[stack] &= wanted
+        self.possible_claims[stack] &= wanted | (disk.keys() if dormant else set())
 
-    def applied(self, stack, *words, accident=""):
-        wanted, (shared, possibly_shared) = self.project.wants(stack), self.of_other_stack(stack)
-        done, changed = self.run(stack, "apply", stack, "--auto-approve", *words, accident=accident)
-        self.check_wishes_are_kept(changed, wanted.keys() | shared)
+    def observe_apply(self, stack, command, project, accident=""):
+        """Run `command`, which applies `project`. That may be older than the project whose resources must stay."""
+        wanted, (shared, possibly_shared) = project.wants(stack), self.of_other_stack(stack)
+        done, changed = self.observe(command)
+        self.check_wanted_is_kept(changed, self.project.wants(stack).keys() | shared)
+        dormant = project.dormant_tasks(stack) if accident != "kill" else set()
+        for name in wanted:
+            self.dormant[stack, name] = self.dormant.get((stack, name), dormant) & dormant
         if accident != "kill":
             self.check_summary(done, changed)
         for name, (old, new) in changed.items():
@@ -143,8 +182,16 @@ class History(RuleBasedStateMachine):
         self.known |= wanted.keys() | changed.keys() & self.disk().keys()
         self.possible_claims[stack] |= wanted.keys() | changed.keys()
         self.claims[stack] -= possibly_shared - wanted.keys()  # even without --prune, such a claim is given up
-        if accident:
+        self.read[stack] &= project.inputs(self.pyplay.root, stack, "", 0).sources()
+        return done, changed
+
+    def applied(self, stack, *words, accident="", withheld=""):
+        command = partial(self.prepare(stack, accident, withheld), "apply", stack, "--auto-approve", *words)
+        done, changed = self.observe_apply(stack, command, self.project, accident)
+        if accident or withheld:
             return
+        wanted = self.project.wants(stack)
+        self.read[stack] = self.inputs(stack).sources() - {stack}
         assert done.code == 0
         disk, applied = self.disk(), {name for name in wanted if name in changed or not self.project.is_guarded(name)}
         assert wanted.keys() <= disk.keys()
@@ -152,7 +199,7 @@ class History(RuleBasedStateMachine):
         self.claims[stack] |= applied
         self.disturbed -= applied
         if words:
-            self.check_nothing_is_left(stack, wanted.keys())
+            self.check_nothing_is_left(stack, wanted.keys(), self.project.dormant_tasks(stack))
 
     @initialize(tasks=st.lists(st.tuples(st.integers(0, len(KINDS) - 1), NUMBERS), min_size=2, max_size=4))
     def first_apply(self, tasks):
@@ -163,6 +210,41 @@ class History(RuleBasedStateMachine):
     def prune(self, changes, stack):
         self.change(changes)
         self.applied(stack, "--prune", "--max-prune=0")
+
+    @rule(changes=st.just([]) | CHANGES, stack=STACKS, which=st.lists(NUMBERS, min_size=2, max_size=2, unique=True))
+    def prune_without_a_source(self, changes, stack, which):
+        self.change(changes)
+        sources = sorted(self.read[stack] & self.inputs(stack).sources())
+        for number in which if sources else ():
+            self.applied(stack, "--prune", "--max-prune=0", withheld=sources[number % len(sources)])
+
+    @rule(changes=CHANGES, stack=STACKS)
+    def prune_from_an_older_checkout(self, changes, stack):
+        if not self.in_git:
+            self.git("init")
+            self.pyplay.write({".gitignore": "/hosts/\n/home/\n/.pyplay\n*.plan\n"})
+            self.in_git = True
+        older, command = deepcopy(self.project), self.prepare(stack)
+        with tempfile.TemporaryDirectory() as directory:
+            self.git("clone", ".", directory)
+            checkout = CommandLine(Path(directory).resolve())
+            checkout.environ = self.pyplay.environ
+            (checkout.root / ".pyplay").symlink_to(self.pyplay.root / ".pyplay")
+            self.change([("add", *changes[0][1:]), *changes])
+            self.applied(stack)
+            words = "apply", stack, "--auto-approve", "--prune", "--max-prune=0"
+            done, _ = self.observe_apply(stack, partial(command, *words, checkout=checkout), older)
+        assert done.code == 0
+
+    @rule(changes=CHANGES, stack=STACKS)
+    def apply_a_saved_plan_after_a_revert(self, changes, stack):
+        reverted = deepcopy(self.project)
+        self.change(changes)
+        assert self.run(stack, "plan", stack, "--prune", "--max-prune=0", "-oold.plan")[0].code == 0
+        planned, self.project = self.project, replace(reverted, added=self.project.added)
+        self.applied(stack)
+        done, _ = self.observe_apply(stack, partial(self.pyplay, "apply", "old.plan"), planned)
+        assert done.code in (0, 6)
 
     @rule(changes=CHANGES, stack=STACKS, accident=st.sampled_from(ACCIDENTS))
     def prune_in_an_accident(self, changes, stack, accident):
@@ -219,7 +301,7 @@ class History(RuleBasedStateMachine):
     def destroy(self, stack):
         done, changed = self.run(stack, "destroy", stack, "--auto-approve")
         assert done.code == 0
-        self.check_wishes_are_kept(changed, self.of_other_stack(stack)[0])
+        self.check_wanted_is_kept(changed, self.of_other_stack(stack)[0])
         self.check_summary(done, changed)
         self.check_nothing_is_left(stack, set())
 

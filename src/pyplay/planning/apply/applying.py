@@ -23,6 +23,7 @@ from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
 from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
+from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
 from pyplay.planning.remove.remover import Remover, by_scope
@@ -86,7 +87,7 @@ def apply_plan(
                     console,
                     playbooks,
                     project.caller.zygote,
-                    mode=mode,
+                    mode=ReadLoggingMode(mode) if recording else mode,
                     observer=pending.as_observer(),
                     observing=recording.recorder.observing if recording else nullcontext,
                 )

@@ -15,6 +15,7 @@ from pyplay.ledger.locks import Locks, now, scope_lock
 from pyplay.ledger.model import Document, Transaction
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.planning.record.hosts import hosts_of, settle_intents
+from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.report.shown import printable
@@ -95,7 +96,8 @@ def record_apply(
         held_locks.retake_if_suspended()
         if locks is None:
             settle_intents(project, ledger)
-        reasons = stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh)
+        reasons = list(stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh))
+        reasons = reasons or outdated_removals(plan, ledger)
         if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):
             reasons = ["it was already applied, in run {run} by {who} at {began}".format_map(applied)]
         _refuse_stale(reasons, "nothing was applied")
@@ -103,6 +105,7 @@ def record_apply(
         join_stack(project, ledger, stack, owner)
         recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
         recording.begin()
+        recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)
         if fingerprint:

@@ -52,7 +52,7 @@ class Removal:
     """What happens to the resource of `entry`, now that `claims` have ended.
 
     Attributes:
-        fate: What becomes of the resource.
+        fate: The disposition. Plan files and JSON store it under this name.
         reason: Why the resource has this disposition, or what remains of it.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
@@ -71,6 +71,7 @@ class Removal:
         handlers: For each handler that the removal notifies: the host, the play's address, and the notification.
         unnotified: The notifications of the resource's tasks that the removal does not send.
         revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
+        command: For a resource that a prune keeps, the command with which the user can remove it.
     """
 
     entry: LedgerEntry
@@ -93,6 +94,7 @@ class Removal:
     handlers: tuple[tuple[str, str, str], ...] = ()
     unnotified: tuple[str, ...] = ()
     revoked: tuple[str, ...] = ()
+    command: str = ""
 
     @property
     def key(self) -> Key:
@@ -115,6 +117,11 @@ class Removal:
         return self.fate in (Disposition.REMOVE, Disposition.RESTORE)
 
     @property
+    def is_work(self) -> bool:
+        """Whether the resource is removed, restored or forgotten."""
+        return self.changes or self.fate is Disposition.FORGET
+
+    @property
     def is_implied(self) -> bool:
         """Whether no task has named the resource."""
         return all(claim.implied for claim in self.claims)
@@ -131,16 +138,20 @@ class Orphans:
 
     `prunes` is true with `--prune`. Otherwise an apply carries out only the `RELEASE` removals, which do not touch any
     host. `notes` explain what could not be decided.
+
+    `unwanted` has the host and `Claim.order` of each claim that the project does not want, even if it stays for the
+    sake of a newer checkout.
     """
 
     removals: tuple[Removal, ...] = ()
     prunes: bool = False
     notes: tuple[str, ...] = ()
+    unwanted: tuple[tuple[str, int], ...] = ()
 
     @property
     def has_work(self) -> bool:
         """Whether an apply would remove, restore or forget a resource."""
-        return self.prunes and any(removal.changes or removal.fate is Disposition.FORGET for removal in self.removals)
+        return self.prunes and any(removal.is_work for removal in self.removals)
 
     @property
     def has_failures(self) -> bool:

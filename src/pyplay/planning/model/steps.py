@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.planning.model.checkout import Checkout
     from pyplay.planning.model.replacements import Replacement
     from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
 
@@ -243,6 +244,8 @@ class Basis:
         void: The scopes whose entries may describe a different machine. `--prune` removes nothing from them.
         project: The project that the apply records as a user of `stack`; see `pyplay.ledger.projects`.
         sources: The inventory sources that were read; see `pyplay.planning.record.sources`. None if not recorded.
+        serial: The number of writes that the ledger had had when planning began.
+        checkout: The checkout that was planned. None if not recorded.
     """
 
     lineage: str
@@ -253,6 +256,8 @@ class Basis:
     void: tuple[str, ...] = ()
     project: str = ""
     sources: tuple[str, ...] | None = None
+    serial: int = 0
+    checkout: Checkout | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -21,6 +21,7 @@ from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.read_only_tasks import declaration_warnings
+from pyplay.planning.record.git import Git
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
@@ -115,13 +116,14 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         stack, owner = stack_of(project), project_of(project)
         check_stack(project, ledger, stack, owner)
         settle_intents(project, ledger)
-        tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=project.request.no_refresh))
+        serial, checkout = ledger.serial(), Git(project).checkout()
+        tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
         requested = requests.requested_keys(ledger, stack, request.replace) if request.replace else {}
         tracker.ledger_view.to_replace.update(*requested.values())
         if is_new_workspace(ledger):
             note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
             console.write_note(one_line(note) + "\n")
-        owed, trace = read_pending(ledger, stack), Trace(project.store)
+        owed, trace = read_pending(ledger, stack), Trace(project)
         plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if ledger.scopes(stack) else None)
         contacted, recorded = tracker.machines, known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
@@ -131,7 +133,15 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         others.warn_of_rivals()
         plan = others.without_their_secrets()
         identity = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": owner}
-        basis = Basis(versions=versions, machines=contacted, void=void, sources=sources_of(project), **identity)
+        basis = Basis(
+            versions=versions,
+            machines=contacted,
+            void=void,
+            sources=sources_of(project),
+            serial=serial,
+            checkout=checkout,
+            **identity,
+        )
         refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
         plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
     for warning in requests.unmet_requests(plan, requested) if requested else ():

@@ -17,7 +17,6 @@ from pyplay.inventory.patterns import select_names
 from pyplay.planning.model.steps import WHOLE_TASK, Expectation, HostStatus, Step, Verdict
 from pyplay.planning.predict.uncertainty import Uncertainties
 from pyplay.planning.record.attachments import steps_of
-from pyplay.planning.remove.trace import Evaluation, Trace
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Play, Task, TaskKind
 from pyplay.startup.dataclass import replace
@@ -30,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
     from pyplay.engine.iterator import PlayIterator
     from pyplay.planning.predict.builder import PlanBuilder
+    from pyplay.planning.remove.trace import Trace
 
 
 class Planner(Observer):
@@ -96,11 +96,8 @@ class Planner(Observer):
             if uncertainty is not None:
                 self._defer(iterator, task, host, uncertainty)
             elif self._trace is not None and str(task.args.get("_raw_params")).startswith("end_"):
-                self._trace.add(host, Evaluation(task), self._unread_file(host))
+                self._trace.add_ending(host, task)
         return [host for host, uncertainty in uncertainties.items() if uncertainty is None]
-
-    def _unread_file(self, host: str) -> str:
-        return self._batch.vars_files.unread(host) if self._batch and self._batch.vars_files else ""
 
     def _defer(self, iterator: PlayIterator, task: Task, host: str, uncertainty: Uncertainty) -> None:
         """Add an undecided step for `task`. If the task could end the play, mark the rest of the play as uncertain."""
@@ -129,7 +126,7 @@ class Planner(Observer):
         host, state = result.host, iterator.state(result.host)
         self._uncertainties.clear_handler(host, state)
         if self._trace is not None:
-            self._trace.add_result(task, result, self._unread_file(host))
+            self._trace.add_result(task, result)
         if result.name and task.name and result.name != task.name:
             self._titles[host][str.__str__(task.label)] = str.__str__(task.titled(result.name))
         elif host in self._titles:  # the same name may have been rendered earlier, in another include

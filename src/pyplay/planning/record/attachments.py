@@ -9,7 +9,9 @@ if TYPE_CHECKING:
 
     from pyplay.contract.messages import TaskResult
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Key
     from pyplay.planning.model.steps import Step
+    from pyplay.source.read_log import Read
     from pyplay.tasks.item_run import ItemOutcome
 
 
@@ -18,13 +20,44 @@ class LedgerNotes(NamedTuple):
 
     `reports` describe the task's resources, and `machines` holds the name and identity of each machine that answered.
     `intent_scopes` are the scopes in which the task has written intents. `disconnected` means that the connection was
-    lost during a call, which may therefore never have reached the host.
+    lost during a call, which may therefore never have reached the host. `confirmed` has the key and the claimant
+    of each claim that the task has renewed without a report, because the ledger holds it already.
     """
 
     reports: tuple[Report, ...]
     machines: tuple[tuple[str, Mapping[str, Any]], ...]
     intent_scopes: tuple[str, ...] = ()
     disconnected: bool = False
+    confirmed: tuple[tuple[Key, tuple[str, ...]], ...] = ()
+
+
+class TaskReads(NamedTuple):
+    """What one task has read on one host. See `task_reads`.
+
+    Attributes:
+        deciding: The reads that may be why it leaves a resource out: those of its loop, names and false conditions.
+        item_names: In a loop, the reads of the options that name the one resource of each item. They are not
+            `deciding`, since they cannot be why an item is missing.
+        options: The reads of the other options that may have a part in the name of a resource.
+        conditions: The reads of all its conditions, each with the digest of the condition.
+        false_conditions: The digests of the conditions that were false, for the task or for an item.
+        item_keys: If the loop has a label, the keys that its items would have without it.
+    """
+
+    deciding: frozenset[Read] = frozenset()
+    item_names: frozenset[Read] = frozenset()
+    options: frozenset[Read] = frozenset()
+    conditions: frozenset[tuple[str, Read]] = frozenset()
+    false_conditions: frozenset[str] = frozenset()
+    item_keys: frozenset[str] | None = None
+
+    @property
+    def all(self) -> frozenset[Read]:
+        """All of these reads."""
+        return self.deciding.union(self.item_names, self.options, (read for _, read in self.conditions))
+
+
+NO_READS = TaskReads()
 
 
 class Attachments(NamedTuple):
@@ -34,16 +67,23 @@ class Attachments(NamedTuple):
         steps: The plan's entries. A task's result has them only if a plan is made or applied.
         notes: For a task, the updates for the ledger.
         machine: For an item, the machine that sent its id and host key, which the ledger may have to record.
+        reads: For a task in a run with a ledger, what it has read.
     """
 
     steps: tuple[Step, ...] = ()
     notes: LedgerNotes | None = None
     machine: str = ""
+    reads: TaskReads = NO_READS
 
 
 def steps_of(result: TaskResult | ItemOutcome) -> tuple[Step, ...]:
     """Return the steps that are attached to `result`."""
     return result.attachments.steps if result.attachments else ()
+
+
+def reads_of(result: TaskResult) -> TaskReads:
+    """Return the reads that are attached to `result`."""
+    return result.attachments.reads if result.attachments else NO_READS
 
 
 def notes_of(result: TaskResult) -> LedgerNotes | None:

@@ -18,6 +18,7 @@ from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import notes_of, steps_of
+from pyplay.source.read_log import LOG, ReadLog
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 from pyplay.startup.late_modules import late_modules
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.planning.record.read_records import Renewals
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import JsonObject
 
@@ -49,20 +51,26 @@ class MachineTracker:
     """Collects the machines that a run contacts, without writing to the ledger. Planning uses this class directly.
 
     `ledger_view` is for the workers' mode. `machines` holds the first machine identity under each name.
-    Its binding is `MIXED` if another machine has answered under that name, too.
+    Its binding is `MIXED` if another machine has answered under that name, too. `log` gets what the controller
+    itself reads during the run, and `renewals` gets every result.
     """
 
-    def __init__(self, ledger_view: LedgerView) -> None:
-        self.ledger_view = ledger_view
+    def __init__(self, ledger_view: LedgerView, log: ReadLog | None = None) -> None:
+        self.ledger_view, self._log = ledger_view, log
+        self.renewals: Renewals | None = None
         self.machines: dict[str, Mapping[str, Any]] = {}
 
     @contextmanager
     def observing(self, observer: Observer) -> Generator[Observer]:
         """Yield an observer that passes results to both `observer` and this object. Flush when the block ends."""
+        token = LOG.set(self._log)
         try:
             yield cast("Observer", _CombinedObserver(observer, self))
         finally:
+            LOG.reset(token)
             self.flush()
+            if self.renewals is not None:
+                self.renewals.write()
 
     def result_received(self, result: TaskResult) -> None:
         """Collect the machines that `result` reports."""
@@ -100,8 +108,12 @@ class LedgerRecorder(MachineTracker):
         run: str,
         warn: Callable[[Diagnostic], None],
         locks: Locks | None = None,
+        *,
+        log: ReadLog | None = None,
+        renewals: Renewals | None = None,
     ) -> None:
-        super().__init__(ledger_view)
+        super().__init__(ledger_view, log)
+        self.renewals = renewals
         self._ledger, self._run, self._warn, self._locks = ledger, run, warn, locks
         self._pending_reports: list[Report] = []
         self._identities: set[tuple[str, ...]] = set()  # the name, binding and route of each
@@ -285,6 +297,8 @@ class _CombinedObserver:
         return getattr(self._observer, name)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        if self._tracker.renewals is not None:
+            self._tracker.renewals.add(task, result)
         try:
             self._tracker.result_received(result)
         finally:  # the summary counts the result even if the ledger cannot take it

@@ -69,6 +69,7 @@ class LedgerView:
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, the identities of its plan
         self.intent_scopes: dict[tuple[str, str], set[str]] = {}  # where each running (host, address) has intents
         self.disconnected: set[tuple[str, str]] = set()  # the running (host, address) that have lost a connection
+        self._confirmed: dict[tuple[str, str], list[tuple[Key, tuple[str, ...]]]] = {}  # see `LedgerNotes`
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
         self._claims: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}
 
@@ -179,15 +180,19 @@ class LedgerView:
         scopes = [scope for step in steps for scope in self.intent_scopes.pop((host, step.address), ())]
         lost = self.disconnected.intersection((host, step.address) for step in steps) if self.disconnected else ()
         self.disconnected.difference_update(lost)
-        notes = LedgerNotes(tuple(new_reports), tuple(machines), tuple(scopes), bool(lost))
-        return notes if new_reports or machines or scopes else None
+        confirmed = tuple(each for step in steps for each in self._confirmed.pop((host, step.address), ()))
+        notes = LedgerNotes(tuple(new_reports), tuple(machines), tuple(scopes), bool(lost), confirmed)
+        return notes if new_reports or machines or scopes or confirmed else None
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""
         return list(reports.reports_of(self.stack, host, step, self.ledger.codec, sources=self.sources))
 
     def is_recorded(self, host: str, step: Step) -> bool:
-        """Whether `step` changes nothing, and the ledger already holds everything that it reports."""
+        """Whether `step` changes nothing, and the ledger already holds everything that it reports.
+
+        The claims that the ledger holds go into the task's `notes` as confirmed.
+        """
         if (step.scope or host) in self._replaced or any(resource.changes for resource in step.resources):
             return False
         codec = self.ledger.codec
@@ -196,6 +201,7 @@ class LedgerView:
             fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
             if _fingerprint(report.claim, report.resource.after) not in fingerprints:
                 return False
+            self._confirmed.setdefault((host, step.address), []).append((report.key, report.claim.claimant))
         return True
 
     def _index(self, scope: str) -> dict[int, tuple[int, ...]]:

@@ -7,15 +7,17 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Severity
-from pyplay.ledger.documents import RUN, new_run
+from pyplay.ledger.documents import RUN, new_run, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.projects import record_project
 from pyplay.ledger.store.sql import Ledger
 from pyplay.planning.modes import plain_mode
+from pyplay.planning.record.git import Git
 from pyplay.planning.record.hosts import review_machines, settle_intents
+from pyplay.planning.record.last_wanted import ClaimId, WantingRun, wanted_document
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import (
@@ -27,6 +29,7 @@ from pyplay.planning.record.opening import (
     record_key,
     stack_of,
 )
+from pyplay.planning.record.read_records import Renewals
 from pyplay.planning.record.sources import record_sources, sources_digest, sources_of
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
@@ -34,7 +37,7 @@ from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
+    from collections.abc import Collection, Generator, Sequence
 
     from pyplay.engine.context import Observer
     from pyplay.engine.run import LoadedPlaybook
@@ -68,12 +71,16 @@ class Recording:
         origin = origin_of_run(project.settings, project.request)
         self._document = new_run(stack, operation, project.run_id, **origin | ({"project": owner} if owner else {}))
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
+        self.planned_serial = basis.serial if basis else 0
+        self._checkout = basis.checkout if basis and basis.checkout else Git(project).checkout()
         self.recorder = LedgerRecorder(
             LedgerView(ledger, stack, records=True, run=self.run, sources=sources_digest(self._sources)),
             ledger,
             self.run,
             project.warn,
             locks,
+            log=project.reads,
+            renewals=Renewals(project, ledger, stack, self.run, self._checkout),
         )
 
     def begin(self) -> None:
@@ -81,11 +88,23 @@ class Recording:
         self.ledger.write(Transaction(put=[self._document]))
         record_sources(self.ledger, self._sources)
 
-    def end(self) -> None:
-        """Record the end time of the run, and which resources it saw and changed."""
+    def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
+        """Record that the run, which has begun, wants all claims of `hosts` but the `unwanted` ones."""
+        update(self.ledger, lambda: Transaction(put=[self._wanted(hosts, unwanted)]))
+
+    def _wanted(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> Document:
+        run = WantingRun(self.run, self.ledger.serial(), self._checkout._replace(root=""))
+        return wanted_document(self.ledger, self.stack, run, hosts, unwanted)
+
+    def end(self, *, wants_all: bool = False) -> None:
+        """Record the end time of the run, and which resources it saw and changed.
+
+        With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
+        """
         document = self.ledger.document(RUN, self.run)
         ending = {"ended": now(), "seen": self.recorder.seen, "changed": self.recorder.changed}
-        self.ledger.write(Transaction(put=[replace(document, body={**(document.body or {}), **ending})]))
+        ended, hosts = replace(document, body={**(document.body or {}), **ending}), self.recorder.seen
+        update(self.ledger, lambda: Transaction(put=[ended, self._wanted(hosts)] if wants_all else [ended]))
 
 
 def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
@@ -135,6 +154,6 @@ def run_recorded(
         code = run_playbooks(
             project, console, playbooks, zygote, mode=mode, observing=partial(_observing, recording), **options
         )
-        recording.end()
+        recording.end(wants_all=True)
         review_machines(project, recording.recorder.earlier_machines or {}, recording.recorder.machines)
         return code

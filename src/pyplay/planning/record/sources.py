@@ -14,7 +14,7 @@ from pyplay.ledger.model import Transaction
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
@@ -51,21 +51,16 @@ def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
     update(ledger, transaction)
 
 
-def missing_sources(project: Project, ledger: Ledger, digest: str) -> str:
-    """Return how the project's inventory falls short of the sources with this `digest`, or ""."""
+def missing_sources(project: Project, ledger: Ledger, digest: str, was_deleted: Callable[[str], bool]) -> str:
+    """Return how the project's inventory falls short of the sources with this `digest`, or "".
+
+    `was_deleted` says whether a source was deleted on purpose.
+    """
     for source, was_read in project.inventory.parsed.items():
         if lack := project.inventory.incomplete.get(source, "" if was_read else "could not be read"):
             return f"the inventory source {Path(source).name} {lack}"
-    directories = [files.basedir for files in project.inventory.vars_files]
-    for directory in dict.fromkeys([*directories, *(play.basedir for play in project.loader.plays.values())]):
-        for path in (path for kind in ("group_vars", "host_vars") for path in _with_contents(Path(directory, kind))):
-            if path.is_symlink() and not path.exists():
-                return f"the link {path.relative_to(directory)} leads nowhere"
     if not digest:
         return ""
-    missing = sorted(set(ledger.document(SOURCES, digest).body or ()).difference(sources_of(project)))
+    unused = set[str](ledger.document(SOURCES, digest).body or ()).difference(sources_of(project))
+    missing = sorted(source for source in unused if not was_deleted(source))
     return f"it was applied with the inventory source {missing[0]}, which is not in use or empty" if missing else ""
-
-
-def _with_contents(directory: Path) -> list[Path]:
-    return [directory, *directory.rglob("[!.]*")]

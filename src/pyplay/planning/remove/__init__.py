@@ -1,8 +1,17 @@
 """Remove or restore recorded resources, for `--prune`, `pyplay destroy`, `pyplay undo` and replacements.
 
-A claim *ends* when its task no longer manages the resource. A resource with no claims left is
-an *orphan*. A `Removal` has a *disposition*: the resource is removed, restored, forgotten or kept.
+A claim *ends* when its task no longer manages the resource. A resource with no claims left is an *orphan*. For destroy
+and undo, the user says which claims end. A prune decides that from two records: what its plan has read, and what was
+read when the claim was last renewed. It is safe because a claim ends only for a positive reason. Whatever is unknown
+keeps the resource, and `selection` gives the user the command that removes it.
 
-`orphans` gathers the evidence about claims, `evidence` decides which have ended,
-`dispositions` decides what happens to their resources, `order` sorts the removals, and `remover` carries them out.
+A prune goes through these modules in order:
+
+1. `trace` collects which tasks the plan has evaluated on each host, and what they have read.
+2. `vanished` compares those reads with a claim's record.
+3. `doubts` says which reads are no evidence, and `open_tasks` follows that through variables, groups and includes.
+4. `orphans` finds the open tasks that may be a claim's own, and `evidence` decides whether the claim has ended.
+
+All commands then share the rest. `dispositions` decides whether a resource is removed, restored, forgotten or kept,
+`order` sorts the removals, and `remover` tries them on the hosts and carries them out.
 """

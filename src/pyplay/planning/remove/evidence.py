@@ -10,6 +10,8 @@ from typing import NamedTuple
 TASK_IS_GONE = "its task is no longer in the project"
 NOT_ASKED_FOR = "its task no longer asks for it"
 HOST_HAS_LEFT = "the inventory lists its host, but no longer in the play"
+UNDECIDED = "it is undecided until the apply"
+NO_RECORD = "no apply has recorded what its task read"
 
 
 class Evidence(NamedTuple):
@@ -21,6 +23,7 @@ class Evidence(NamedTuple):
         is_in_play: Whether the host is in the task's play.
         is_evaluated: Whether that task or include was evaluated on the host.
         has_same_sources: Whether the inventory sources are known to include those with which the claim was made.
+        has_record: Whether the ledger knows what was read when the claim was last renewed.
     """
 
     gap: str = ""
@@ -28,6 +31,7 @@ class Evidence(NamedTuple):
     is_in_play: bool = True
     is_evaluated: bool = False
     has_same_sources: bool = False
+    has_record: bool = True
 
 
 class Judgement(NamedTuple):
@@ -43,6 +47,8 @@ def judge(evidence: Evidence) -> Judgement:
         return Judgement(has_ended=False, reason=evidence.gap)
     if not evidence.task_exists:
         return Judgement(has_ended=True, reason=TASK_IS_GONE)
+    if not evidence.has_record:
+        return Judgement(has_ended=False, reason=NO_RECORD)
     if evidence.is_in_play and evidence.is_evaluated:
         return Judgement(has_ended=True, reason=NOT_ASKED_FOR)
     if not evidence.is_in_play and evidence.has_same_sources:

@@ -47,7 +47,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
     settled = [
         claim
         for claim in entry.claims
-        if (not view.gap(entry, claim) if claim.claimant in renewed else view.ends(entry, claim))
+        if (view.is_complete(entry, claim) if claim.claimant in renewed else view.ends(entry, claim))
     ]
     if len(settled) < len(entry.claims):  # only the groups that a settled task has asked for are known to be its own
         granted &= {group for claim in settled for group in watched_groups(claim.watched)}

@@ -1,41 +1,39 @@
 """Find the *open* tasks of a plan: those that may still want more than their steps show.
 
-A task is closed on a host only if it was evaluated there to the end, from the user's complete wishes (see `wishes`).
+A task is closed on a host only if it was evaluated there to the end, from complete configuration (see `doubts`).
 Every other task has a *gap*, a phrase that says what is missing.
 """
 
 from __future__ import annotations
 
-from pathlib import Path
+from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.graph.profiles import names_set_by, sets_any_name
 from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
-from pyplay.planning.remove.wishes import Wishes
+from pyplay.planning.record.read_records import project_reads
+from pyplay.planning.remove.doubts import Doubts
+from pyplay.planning.remove.evidence import UNDECIDED
+from pyplay.planning.remove.trace import entered_by
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.compile import compile_handlers, role_handlers
-from pyplay.playbook.model import Task, TaskKind
+from pyplay.playbook.model import Play, Task, TaskKind
 from pyplay.playbook.walk import tasks_of
-from pyplay.source.shapes import is_list
+from pyplay.source.read_log import STATE, Read
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
+    from pyplay.planning.record.attachments import TaskReads
     from pyplay.planning.remove.trace import Evaluation, Trace
+    from pyplay.planning.remove.vanished import Shortfall
     from pyplay.run.project import Project
 
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
-_NAMING_OPTIONS = frozenset({
-    "_raw_params", "_variable_params", "attr", "chain", "db", "dest", "destfile", "entity", "exact_count", "exclude",
-    "groups", "include", "key", "line", "marker", "name", "names", "option", "package", "path", "pkg", "port", "regex",
-    "regexp", "repo", "rule", "search_string", "section", "service", "source", "state", "unit", "user",
-})  # fmt: skip
-"""The options that say which resources a task manages, as opposed to what they hold."""
-UNDECIDED = "it is undecided until the apply"
 _UNFINISHED = {
     Verdict.FAILURE: "it failed, and that was ignored or rescued",
     Verdict.UNDECIDED: UNDECIDED,
@@ -53,12 +51,16 @@ class OpenTask(NamedTuple):
         gap: What is missing.
         is_unread: Whether it is an include whose tasks cannot be determined without running it.
         is_settled_inside: Whether it is an include that only might have chosen another file or role.
+        skipped_include: The address of the include that would load it, if the plan has not entered that.
+        settled_loop: Its reads, if its loop has the right items and only the names of their resources are in doubt.
     """
 
     step: Step
     gap: str
     is_unread: bool = False
     is_settled_inside: bool = False
+    skipped_include: str = ""
+    settled_loop: TaskReads | None = None
 
 
 class Loaded:
@@ -71,12 +73,7 @@ class Loaded:
         self.handlers = dict.fromkeys(task for blocks in sections for task in tasks_of(blocks))
         self.addresses = {stable_address(task.address) for task in self.tasks}
         self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
-        # That is how a git submodule looks before it is checked out.
-        self.empty_roles = [
-            OpenTask(Step(address="", name=role.name, action="", open_ended=True), "the role's directory is empty")
-            for role in loader.roles.values()
-            if not any(Path(role.path).glob("[!.]*"))
-        ]
+        self.reads, self.roles = set(project_reads(project)), list(loader.roles.values())
 
     def include_of(self, address: str) -> tuple[str, str] | None:
         """Return the innermost include around `address`, and the address of the file or role that it has loaded."""
@@ -91,116 +88,120 @@ class Loaded:
 class OpenTasks:
     """The open tasks of `plan`, whose evaluations are in `trace`.
 
-    `limit` and `sources` say how `--limit` and the inventory's sources have left the inputs incomplete, if they have.
+    `shortfall` and `limit` say how vanished sources and `--limit` have left the inputs incomplete, if they have.
+
+    Attributes:
+        missing_tasks: Why the project may lack tasks that nobody has deleted, or "".
     """
 
-    def __init__(self, project: Project, plan: Plan, trace: Trace, loaded: Loaded, *, limit: str, sources: str) -> None:
+    def __init__(
+        self, project: Project, plan: Plan, trace: Trace, loaded: Loaded, *, shortfall: Shortfall, limit: str
+    ) -> None:
         self._loader, self._plan, self._trace, self._loaded, self._limit = project.loader, plan, trace, loaded, limit
-        self._wishes = wishes = Wishes(project, trace, limit=limit, sources=sources)
+        self._doubts = doubts = Doubts(project, trace, shortfall, limit)
+        self._recorded_conditions = shortfall.conditions
+        state = min((read.name for read in loaded.reads if read.kind == STATE), default="")
+        self.missing_tasks = doubts.about_sources(loaded.reads) or (state and f"in an import, {state}")
+        doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._included: dict[Task, list[tuple[Task, bool]]] = {}
         self._by_host: dict[str, list[OpenTask]] = {}
         self._stand_ins: dict[tuple[Task, str], list[OpenTask]] = {}
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._gaps: dict[Evaluation, str] = {}
-        self._play_gaps: dict[int, str] = {}  # why a host that is not in a play may belong in it
-        steps = (step for host in plan.hosts.values() for step in host.steps)
-        self._list_options = {(step.address, name) for step in steps for name in _options_with_lists(step)}
+        self._name_gaps: dict[Evaluation, str] = {}
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)  # see `Trace`
         if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
-            wishes.groups = wishes.groups or limit
+            doubts.groups = doubts.groups or limit
         played = {task.play_id for task in self._evaluated}
         for task in loaded.tasks:
             if task in loaded.handlers:
                 self._pass_on([task], _ONLY_IF_NOTIFIED)
             elif task not in self._evaluated and task.play_id in played:
                 self._pass_on([task], _NOT_REACHED, may_load=False)
+        # In the order of the run, since a task can only cast doubt on what comes after it.
         plays = list(self._loader.plays.values())
         for evaluation in (*trace.evaluations, None):
             while plays and (evaluation is None or plays[0].id <= evaluation.task.play_id):
                 play = plays.pop(0)
-                self._play_gaps[play.id] = wishes.groups or wishes.play_doubt(play, play.hosts)
+                pattern = project.reads.parts.get(("hosts", play.id), ())
+                self._add_play(play, pattern)
             if evaluation is not None:
                 self._add(evaluation)
+
+    def _add_play(self, play: Play, pattern: Iterable[Read]) -> None:
+        """Doubt the hosts of `play` if its `pattern` is no evidence. Those that it misses also miss its variables."""
+        doubt = self._doubts.about(pattern, play)
+        self._doubts.patterns[play.id] = self._doubts.groups or doubt
+        if doubt:
+            self._pass_on((task for task in self._loaded.tasks if task.play_id == play.id), doubt)
 
     def _may_regroup_elsewhere(self, task: Task) -> bool:
         return traits_of(task.resolved_action).regroups or (task.kind in _INCLUDES and task not in self._evaluated)
 
     def _add(self, evaluation: Evaluation) -> None:
         """Find the gap of `evaluation`, and pass it on to the variables and groups that the task sets or would set."""
-        task, wishes = evaluation.task, self._wishes
+        task, doubts = evaluation.task, self._doubts
         play = self._loader.plays[task.play_id]
-        if play.vars_files and not evaluation.setback:
-            known = evaluation._replace(setback=wishes.play_doubt(play, play.vars_files))
-        else:
-            known = evaluation
-        gap = self._gaps[evaluation] = self._gap_of(known)
+        setback = evaluation.setback or doubts.about(evaluation.vars_files, play)
+        doubt_about = partial(doubts.about, play=play, setback=setback, has_facts=evaluation.has_facts)
+        gap = self._gaps[evaluation] = self._gap_of(evaluation, doubt_about)
         self._earlier.add(task)
         if not gap:
+            self._name_gaps[evaluation] = doubt_about(evaluation.reads.item_names)
+            # An include that runs only by accident loses no task, but may override variables with fallbacks.
+            if task.kind in _INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
+                inside = (each for each in self._loaded.tasks if each.address.startswith(task.address))
+                self._pass_on(inside, doubt, may_load=False)
             return
         affected = [task]
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
-            wishes.play_hosts = wishes.play_hosts or gap
+            doubts.play_hosts = doubts.play_hosts or gap
             affected = [each for each in self._loaded.tasks if each.play_id == play.id and each not in self._earlier]
         elif task.kind in _INCLUDES:
             included = self._with_included(task)
             affected = [inner for inner, _ in included]
-            wishes.add_results(affected)
+            doubts.add_results(affected)
             roles = {each.role.path: each.role for each in affected[1:] if each.role and task.args.get("public")}
             for role in roles.values():
-                wishes.variables |= {
+                doubts.variables |= {
                     name: f"`{name}` comes from a role, and {gap}" for name in (*role.defaults, *role.vars)
                 }
             if any(is_unread for _, is_unread in included):
-                wishes.all_variables = wishes.all_variables or f"'{task.label}' may include other tasks, and {gap}"
+                doubts.all_variables = doubts.all_variables or f"'{task.label}' may include other tasks, and {gap}"
         self._pass_on(affected, gap, may_load=evaluation.unfinished is not Verdict.CONTINGENT)
 
     def _pass_on(self, tasks: Iterable[Task], gap: str, *, may_load: bool = True) -> None:
         """Doubt the variables and groups that `tasks` set. With `may_load`, also those that they do not name."""
-        wishes = self._wishes
+        doubts = self._doubts
         for task in tasks:
             names, row = (*names_set_by(task), *self._trace.variables.get(task, ())), traits_of(task.resolved_action)
-            wishes.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
+            doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
             if row.regroups:
-                wishes.groups = wishes.groups or f"'{task.label}' changes the groups, and {gap}"
+                doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {gap}"
             if may_load and (row.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
-                wishes.all_variables = wishes.all_variables or f"'{task.label}' loads variables, and {gap}"
+                doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {gap}"
 
-    def _gap_of(self, evaluation: Evaluation) -> str:
-        task = evaluation.task
+    def _gap_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
+        task, reads = evaluation.task, evaluation.reads
         if evaluation.unfinished is not None:
             return _UNFINISHED[evaluation.unfinished]
-        if evaluation.false_condition is not None:  # whatever the other conditions say, this one skips the task
-            deciding = [each for each in task.when if str(each) == evaluation.false_condition]
-            return self._wishes.doubt(evaluation, deciding or task.when, None)
         row = traits_of(task.resolved_action)
         sets_variables = row.layer in ("set_facts", "include_vars") or row.regroups
-        if sets_variables and task.run_once and self._limit:
-            return self._limit
-        options = {
-            name: value
-            for name, value in task.args.items()
-            if sets_variables or task.kind in _INCLUDES or self._is_naming(task, name)
-        }
-        ran_whole = task.loop is None and not (evaluation.is_skipped or sets_variables or task.kind is TaskKind.META)
-        conditions = () if ran_whole else (*task.when, *(task.loop_control.break_when if task.loop_control else ()))
-        if task.loop_with in ("lines", "pipe"):
-            return "it loops over the output of a command"
-        if task.loop_with == "inventory_hostnames" and (gap := self._limit or self._wishes.groups):
-            return gap
-        return self._wishes.doubt(evaluation, conditions, [task.loop, options, task.delegate_to])
-
-    def _is_naming(self, task: Task, option: str) -> bool:
-        if option == "src":  # the name of an archive or patch is part of its identity, and a tree has many files
-            return traits_of(task.resolved_action).name in ("unarchive", "patch", "synchronize")
-        return option in _NAMING_OPTIONS or (task.address, option) in self._list_options
+        if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
+            return self._limit  # another host than usual may have run it
+        # Jinja stops at the first false operand of `version and not installed.stat.exists`. The record has the rest.
+        recorded = (read for condition, read in self._recorded_conditions if condition in reads.false_conditions)
+        return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
 
     def of(self, host: str) -> list[OpenTask]:
         """Return the tasks that are open on `host`."""
         if host not in self._by_host:
             steps = self._plan.hosts.get(host, HostPlan()).steps
             found = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
-            self._by_host[host] = [*found, *self.stand_ins(host), *self._loaded.empty_roles]
+            loops = filter(self._name_gaps.get, self._trace.by_host.get(host, {}).values())
+            found += (OpenTask(_stand_in(each.task), self._name_gaps[each], settled_loop=each.reads) for each in loops)
+            self._by_host[host] = [*found, *self.stand_ins(host)]
         return self._by_host[host]
 
     def stand_ins(self, host: str) -> Iterator[OpenTask]:
@@ -212,7 +213,12 @@ class OpenTasks:
             if (task, gap) not in self._stand_ins:
                 tasks = [(task, False)] if task in self._loaded.handlers else self._with_included(task)
                 self._stand_ins[task, gap] = [
-                    OpenTask(replace(_stand_in(each), handler=task in self._loaded.handlers), gap, is_unread)
+                    OpenTask(
+                        replace(_stand_in(each), handler=task in self._loaded.handlers),
+                        gap,
+                        is_unread,
+                        skipped_include="" if each is task or has_run else task.address,
+                    )
                     for each, is_unread in tasks
                 ]
             yield from self._stand_ins[task, gap]
@@ -234,7 +240,7 @@ class OpenTasks:
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
                 yield task, self._gap_of_run_once(task), False
             elif not is_in_play:
-                if gap := self._play_gaps[task.play_id]:
+                if gap := self._doubts.patterns[task.play_id]:
                     yield task, f"its host is not in the play, but {gap}", False
             elif task.role is None or _role_use(task) not in uses:  # a role that is listed twice runs once
                 include = self._loaded.include_of(task.address)
@@ -274,12 +280,6 @@ class OpenTasks:
             return None
 
 
-def entered_by(addresses: Iterable[str]) -> set[str]:
-    """Return `addresses`, and those of the plays, roles, includes and files around them."""
-    paths = (address.split(SEPARATOR) for address in addresses)
-    return {SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
-
-
 def _loads_any_name(task: Task) -> bool:
     is_loader = traits_of(task.resolved_action).layer in ("set_facts", "include_vars")
     return is_loader and task.kind not in _INCLUDES and sets_any_name(task)
@@ -287,10 +287,6 @@ def _loads_any_name(task: Task) -> bool:
 
 def _role_use(task: Task) -> Any:
     return task.role and (task.play_id, task.origin, task.role.identity, task.include_params and task.address)
-
-
-def _options_with_lists(step: Step) -> Iterator[str]:
-    return (name for name, value in (step.arguments or {}).items() if is_list(value))
 
 
 def _gap_of_step(step: Step) -> str:

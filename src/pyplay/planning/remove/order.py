@@ -42,19 +42,22 @@ def users_of(route: JsonObject) -> list[ResourceId]:
 
 
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the removals of one machine in execution order. Unrelated resources are removed newest first."""
+    """Return the removals of one machine in execution order. Unrelated resources are removed newest first.
+
+    This is a topological sort (Kahn's algorithm): a removal is ready once all that depend on it have been placed.
+    """
     ranked = sorted(removals, key=lambda item: (kind_of(item.key.kind).rank, -item.claim.order, item.key))
     numbers = {item.key.id: number for number, item in enumerate(ranked)}
     needs = [[numbers[need] for need in needs_of(item.key.id, item.entry.needs) if need in numbers] for item in ranked]
-    users = Counter(need for item in needs for need in item)
-    ready = [number for number in range(len(ranked)) if not users[number]]
+    dependent_count = Counter(need for item in needs for need in item)
+    ready = [number for number in range(len(ranked)) if not dependent_count[number]]
     done: dict[int, None] = {}
     unplaced = (number for number in range(len(ranked)) if number not in done)
     while len(done) < len(ranked):
         number = heapq.heappop(ready) if ready else next(unplaced)  # needs come from hosts, and may form a cycle
         done[number] = None
         for need in needs[number]:
-            users[need] -= 1
-            if not users[need] and need not in done:
+            dependent_count[need] -= 1
+            if not dependent_count[need] and need not in done:
                 heapq.heappush(ready, need)
     return [ranked[number] for number in done]

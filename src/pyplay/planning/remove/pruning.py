@@ -14,6 +14,7 @@ from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.record.last_wanted import ClaimId, LastWanted
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import decide, describe
@@ -22,6 +23,7 @@ from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
 from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.orphans import PlanCoverage, ScopeView
 from pyplay.planning.remove.remover import Remover, by_scope
+from pyplay.planning.remove.selection import removal_command
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
@@ -114,25 +116,40 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
         return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ()), []
     removals, unproven, undecided = list[Removal](), list[Removal](), set[str]()
+    unwanted: list[ClaimId] = []
     coverage, users = PlanCoverage(remover, plan, basis.stack, trace), _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries, decided = ledger.entries(scope).values(), list[Removal]()
         view = ScopeView(coverage, scope, users.get(scope, ()), entries)
         if view.has_ended_claims():
             decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
-        removals += with_revocations(remover, view, entries, [_with_evidence(view, each) for each in decided])
+        removals += with_revocations(remover, view, entries, [_explained(project, view, each) for each in decided])
+        unwanted += (
+            (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
+        )
         for kept in _unproven(view, entries) if prunes else ():
             if (name := view.undecided_task(kept.entry, kept.claim)) is None:
-                unproven.append(kept)
+                unproven.append(_with_command(project, kept))
             else:  # the apply may well change it, so the plan must not call it an orphan that is kept
                 undecided.add(name)
     removals = remover.spare_shared(removals, plan, basis.machines)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
     notes += stack_notes(project, ledger, basis.stack, removals) if prunes else ()
-    return Orphans(removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes)), unproven
+    unwanted += ((each.claim.host, each.claim.order) for each in removals if each.revoked)
+    orphans = Orphans(
+        removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
+    )
+    return orphans, unproven
 
 
-def _with_evidence(view: ScopeView, removal: Removal) -> Removal:
+def _with_command(project: Project, kept: Removal) -> Removal:
+    return replace(kept, command=removal_command(project.request, kept.entry))
+
+
+def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
+    """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
+    if removal.fate is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
+        removal = _with_command(project, removal)
     judgement = view.judgement(removal.entry, removal.claim)
     return replace(removal, evidence=judgement.reason if judgement else "")
 
@@ -190,6 +207,7 @@ def prune(
         if orphans.has_work:
             remover.print_line("Nothing was pruned, because not all tasks were applied.")
         return code
+    orphans = _without_outdated(orphans, recording)
     if not orphans.has_work and not orphans.has_failures:
         remover.record(removal for removal in orphans.removals if orphans.prunes or removal.fate is Disposition.RELEASE)
         return 0
@@ -206,14 +224,37 @@ def prune(
     return handlers.flush(answers) or code
 
 
+def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
+    """Return `orphans` without the claims that a run has wanted since the plan was made.
+
+    Those can only be claims to release: a plan that would remove their resources has been refused as stale.
+    """
+    wanted = LastWanted(recording.ledger, recording.stack)
+
+    def is_outdated(removal: Removal) -> bool:
+        runs = (wanted.of(claim.host, claim.order) for claim in removal.claims)
+        return any(run.serial > recording.planned_serial and run.name != recording.run for run in runs)
+
+    current = (each for each in orphans.removals if each.fate is not Disposition.RELEASE or not is_outdated(each))
+    return replace(orphans, removals=tuple(current))
+
+
+def _unless_gone(removal: Removal, entry: LedgerEntry | None, run: str) -> Removal:
+    """Return `removal`. If a task of `run` has removed the resource itself, only its claims are left to drop."""
+    if removal.changes and entry is not None and entry.attributes is None and entry.run == run:
+        return Removal(entry=entry, claims=removal.claims, fate=Disposition.RELEASE, gone=True)
+    return removal
+
+
 def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> Iterator[Removal]:
     """Yield the `removals` that are still valid after the apply named `run`.
 
     The apply may have claimed a planned orphan, or created a resource that needs it. In that case, all removals in the
     orphan's scope are skipped, and the deviation from the plan is reported.
     """
-    for scope, planned in by_scope(removals).items():
+    for scope, group in by_scope(removals).items():
         entries = remover.ledger.entries(scope)
+        planned = [_unless_gone(removal, entries.get(removal.key), run) for removal in group]
         applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
         for removal in (removal for removal in planned if removal.changes):

@@ -18,6 +18,7 @@ from pyplay.ledger.moves import Move, apply_moves, move_change
 from pyplay.planning.model.basis import stale_reasons
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Basis, Plan
+from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_stack, check_workspace, locks_of, open_ledger, project_of, stack_of
 from pyplay.planning.record.pending_handlers import read_pending, write_pending
 from pyplay.planning.record.protection import RULE, check_removals, refuse
@@ -283,6 +284,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
             stack=stack,
             versions={},
             machines={},
+            serial=ledger.serial(),
             project=project_of(project),
         )
     orphans = Orphans(removals=tuple(with_actions(naming_handlers(removals))), prunes=True, notes=notes)
@@ -300,6 +302,7 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
         with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
             current = with_actions(remover.probe(remover.spare_shared(decided)))
             _refuse(_differences(plan.orphans.removals, current))
+            _refuse(outdated_removals(plan, ledger))
             return _carry_out_destroy(remover, plan.orphans.removals, basis.stack) or _report_unsettled(
                 remover, basis.stack
             )

@@ -6,13 +6,17 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.planning.model.steps import Verdict
-from pyplay.planning.record.attachments import steps_of
+from pyplay.planning.record.attachments import NO_READS, TaskReads, reads_of, steps_of
 from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.addresses import SEPARATOR
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from pyplay.contract.messages import TaskResult
     from pyplay.playbook.model import Task
-    from pyplay.variables.store import Store
+    from pyplay.run.project import Project
+    from pyplay.source.read_log import Read
 
 _UNFINISHED = (Verdict.FAILURE, Verdict.UNDECIDED, Verdict.CONTINGENT)
 
@@ -23,7 +27,8 @@ class Evaluation(NamedTuple):
     Attributes:
         unfinished: The verdict that kept it from being evaluated to the end, if any.
         is_skipped: Whether the task was skipped entirely.
-        false_condition: The text of the condition that skipped it, if it has no loop.
+        reads: What the task has read.
+        vars_files: What was read to find the play's `vars_files`.
         setback: An earlier event that may have left the host's variables incomplete, such as a rescued failure.
         has_facts: Whether the host's facts had been gathered.
     """
@@ -31,13 +36,14 @@ class Evaluation(NamedTuple):
     task: Task
     unfinished: Verdict | None = None
     is_skipped: bool = False
-    false_condition: str | None = None
+    reads: TaskReads = NO_READS
+    vars_files: frozenset[Read] = frozenset()
     setback: str = ""
     has_facts: bool = False
 
 
 class Trace:
-    """Collects the evaluations of a plan, whose variables are in `store`.
+    """Collects the evaluations of a plan of `project`.
 
     A meta task is recorded only where it has ended a host, a role or a play.
 
@@ -49,33 +55,46 @@ class Trace:
         failures: By host, a phrase about its first failure.
     """
 
-    def __init__(self, store: Store) -> None:
-        self._store = store
+    def __init__(self, project: Project) -> None:
+        self._store, self._controller_reads = project.store, project.reads.parts
         self.evaluations: dict[Evaluation, Evaluation] = {}
         self.by_host: defaultdict[str, dict[str, Evaluation]] = defaultdict(dict)
         self.variables: defaultdict[Task, set[str]] = defaultdict(set)
         self.facts: set[str] = set()
         self.failures: dict[str, str] = {}
 
-    def add_result(self, task: Task, result: TaskResult, unread_file: str = "") -> None:
-        """Record a result. `unread_file` is one of the play's `vars_files` that the host goes without."""
+    def add_result(self, task: Task, result: TaskResult) -> None:
+        """Record a result."""
         verdicts = {step.verdict for step in steps_of(result)}
         if result.failed or result.unreachable or result.upstream or _has_loaded_nothing(task, result):
             verdicts.add(Verdict.FAILURE)
         unfinished = next((verdict for verdict in _UNFINISHED if verdict in verdicts), None)
-        condition = result.result.get("false_condition") if result.skipped and not result.looped else None
-        evaluation = Evaluation(task, unfinished, result.skipped, None if condition is None else str(condition))
-        self.add(result.host, evaluation, unread_file)
+        self._add(result.host, Evaluation(task, unfinished, result.skipped, reads_of(result)))
         if unfinished is Verdict.FAILURE:
             self.failures.setdefault(result.host, f"the failure of '{task.label}' was ignored or rescued")
         for layer, by_host in result.store.items():
             (self.facts if layer == "facts" else self.variables[task]).update(*by_host.values())
 
-    def add(self, host: str, evaluation: Evaluation, unread_file: str = "") -> None:
+    def add_ending(self, host: str, task: Task) -> None:
+        """Record that the meta `task` has ended a role, a play or `host`."""
+        reads = frozenset(self._controller_reads.get(("meta", task.id, host), ()))
+        self._add(host, Evaluation(task, reads=TaskReads(reads)))
+
+    def _add(self, host: str, evaluation: Evaluation) -> None:
         """Record `evaluation`, together with what the variables of `host` lack at this point."""
-        setback = self.failures.get(host) or (unread_file and f"the vars file {unread_file} was not read")
-        evaluation = evaluation._replace(setback=setback, has_facts="ansible_os_family" in self._store.facts(host))
+        parts = (("vars_files", evaluation.task.play_id, name) for name in ("", host))
+        evaluation = evaluation._replace(
+            vars_files=frozenset(read for part in parts for read in self._controller_reads.get(part, ())),
+            setback=self.failures.get(host, ""),
+            has_facts="ansible_os_family" in self._store.facts(host),
+        )
         self.by_host[host][evaluation.task.address] = self.evaluations.setdefault(evaluation, evaluation)
+
+
+def entered_by(addresses: Iterable[str]) -> set[str]:
+    """Return `addresses`, and those of the plays, roles, includes and files around them."""
+    paths = (address.split(SEPARATOR) for address in addresses)
+    return {SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
 
 
 def _has_loaded_nothing(task: Task, result: TaskResult) -> bool:

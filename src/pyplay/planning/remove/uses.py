@@ -35,14 +35,14 @@ class Uses:
         targets = {entry.key.identity: (entry.attributes or {}).get("target") for entry in paths}
         self._links = {path: target for path, target in targets.items() if isinstance(target, str)}
 
-    def of(self, step: Step, *, suffixes: bool = False) -> Iterator[ResourceId]:
+    def of(self, step: Step, *, unknown_prefix: bool = False) -> Iterator[ResourceId]:
         """Yield the user that `step` runs as, its sources and links, and the paths in its `chdir` and `creates`.
 
-        The directories and checkouts that contain those paths are included. If `suffixes` is true, only the end of each
-        argument is known.
+        The directories and checkouts that contain those paths are included. Set `unknown_prefix` if a path's start is
+        unknown; `/app` then also matches `/srv/app`.
         """
         yield from users_of(step.route)
-        patterns = _patterns(step, suffixes=suffixes)
+        patterns = _patterns(step, unknown_prefix=unknown_prefix)
         for path in (*_sources(step), *(path for pattern in patterns for path in self._matches(pattern))):
             resource = ResourceId("path", path)
             yield from (resource, ResourceId("checkout", path), *sorted(needs_of(resource, ())))
@@ -69,7 +69,7 @@ def _sources(step: Step) -> Iterator[str]:
             yield from (path.rstrip("/") for path in resource.reads)
 
 
-def _patterns(step: Step, *, suffixes: bool) -> Iterator[str]:
+def _patterns(step: Step, *, unknown_prefix: bool) -> Iterator[str]:
     """Yield shell patterns for the `chdir` and `creates` of `step`."""
     directory = "*"
     for option in ("chdir", "creates"):
@@ -78,6 +78,6 @@ def _patterns(step: Step, *, suffixes: bool) -> Iterator[str]:
             is_anchored = text.startswith(("/", "*/"))
             pattern = posixpath.normpath(text if is_anchored else f"{directory}/{text}")
             if pattern.strip("*/."):
-                directory = f"*{pattern}" if suffixes else pattern
+                directory = f"*{pattern}" if unknown_prefix else pattern
                 yield directory
                 yield pattern

@@ -98,6 +98,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
             if removal.evidence
             else {}
         ),
+        **({"command": hide(removal.command)} if removal.command else {}),
         **({"handlers": hide(notified)} if notified else {}),
         **({"handlers_not_run": hide(list(removal.unnotified))} if removal.unnotified else {}),
     }

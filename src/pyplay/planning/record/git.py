@@ -1,0 +1,100 @@
+"""Ask git about a project's checkout: which commit it has, and which files were deleted on purpose.
+
+Where git is missing or fails, the answer is the one that removes nothing.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import subprocess
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.location import root_of
+from pyplay.planning.model.checkout import Checkout
+
+if TYPE_CHECKING:
+    from pyplay.run.project import Project
+
+_SET_FOR_HOOKS = ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")  # they may name another repository
+
+
+class Git:
+    """The repository that holds the playbooks of `project`, if there is one."""
+
+    def __init__(self, project: Project) -> None:
+        self._root = root_of(project.settings, project.request)
+        playbooks = project.request.playbooks
+        self._directory = Path(playbooks[0]).absolute().parent if playbooks else self._root
+        if ".pyplay" in self._directory.parts:  # a playset runs each revision from another snapshot below the root
+            self._root = self._directory
+        self._exists = any(os.path.lexists(place / ".git") for place in (self._directory, *self._directory.parents))
+        self._answers: dict[tuple[str, ...], str | None] = {}
+
+    def checkout(self) -> Checkout:
+        """Return the checkout as it is now."""
+        head = self._ask("rev-list", "--timestamp", "--max-count=1", "HEAD", "--")
+        if not head or not self._ask("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
+            return Checkout(str(self._root))
+        time, commit = head.split()
+        edits = self._ask("diff", "--name-only", "HEAD", "--") or ""
+        place = _digest(f"{os.uname().nodename} {self._root}")
+        return Checkout(str(self._root), commit, int(time), edits and _digest(edits), place)
+
+    def lacks(self, earlier: Checkout) -> str:
+        """Return what an apply from the checkout `earlier` had and this checkout lacks, or ""."""
+        if not earlier.commit:
+            return ""
+        now = self.checkout()
+        if now.commit == earlier.commit:
+            has_edits = earlier.edits in ("", now.edits) or earlier.place == now.place
+            return "" if has_edits else "uncommitted changes"
+        return "" if now.commit and self._follows(earlier, now) else f"the commit {earlier.commit[:10]}"
+
+    def _follows(self, earlier: Checkout, now: Checkout) -> bool:
+        if self._is_ancestor(earlier.commit, now.commit):
+            return True
+        if self._is_ancestor(now.commit, earlier.commit):
+            return False
+        # The history cannot tell in a shallow clone, nor after an amend or a rebase. There the dates decide.
+        if self._ask("rev-parse", "--is-shallow-repository") == "true":
+            return now.time > earlier.time
+        was_rewritten = self._ask("for-each-ref", "--count=1", f"--contains={earlier.commit}") == ""
+        return was_rewritten and now.time >= earlier.time
+
+    def _is_ancestor(self, older: str, newer: str) -> bool:
+        return self._ask("merge-base", "--is-ancestor", "--end-of-options", older, newer) is not None
+
+    def has_deleted(self, path: str, since: str) -> bool:
+        """Whether `git rm` or a commit has deleted `path`, which may be a pattern, after the commit `since`.
+
+        A tracked file that is merely missing does not count: that is also how a broken or sparse checkout looks.
+        """
+        path = os.path.normpath(self._root / path)
+        if self._ask("ls-files", "--", path) != "":
+            return False
+        deletions = "--no-renames", "--diff-filter=D", "--name-only", "--end-of-options"
+        return bool(
+            self._ask("diff", "--cached", *deletions, since or "HEAD", "--", path)
+            or self._ask("log", "--format=", *deletions, f"{since}..HEAD" if since else "HEAD", "--", path)
+        )
+
+    def _ask(self, *arguments: str) -> str | None:
+        """Return what git prints, or None if it fails."""
+        if arguments not in self._answers:
+            self._answers[arguments] = self._run(arguments) if self._exists else None
+        return self._answers[arguments]
+
+    def _run(self, arguments: tuple[str, ...]) -> str | None:
+        environ = {name: value for name, value in os.environ.items() if name not in _SET_FOR_HOOKS}
+        command = ["git", "--no-optional-locks", "-C", str(self._directory), *arguments]
+        try:
+            done = subprocess.run(command, env=environ, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+        except (OSError, ValueError):
+            return None
+        return None if done.returncode else os.fsdecode(done.stdout).strip()
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(os.fsencode(text)).hexdigest()[:12]

@@ -1,0 +1,156 @@
+"""In a worker, log what each task reads while it decides which resources to manage, and attach that to its result."""
+
+from __future__ import annotations
+
+import zlib
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from pyplay.planning.record.attachments import NO_READS, Attachments, TaskReads
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.addresses import loop_key
+from pyplay.source import read_log
+from pyplay.source.read_log import LOG, Part, Read, ReadLog
+from pyplay.source.shapes import is_list
+from pyplay.startup.dataclass import replace
+from pyplay.tasks.item_run import INCLUDES
+from pyplay.tasks.task_run import NO_GATE, RunMode
+from pyplay.templating.atoms import Placeholder
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+    from pyplay.contract.messages import Round, TaskResult
+    from pyplay.playbook.model import Task
+    from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.task_run import RunnableTask, TaskGate
+
+T = TypeVar("T")
+
+_NAMING_OPTIONS = frozenset({
+    "_raw_params", "_variable_params", "attr", "chain", "db", "dest", "destfile", "entity", "exact_count", "exclude",
+    "groups", "include", "key", "line", "marker", "name", "names", "option", "package", "path", "pkg", "port", "regex",
+    "regexp", "repo", "rule", "search_string", "section", "service", "source", "state", "unit", "user",
+})  # fmt: skip
+"""The options that say which resources a task manages."""
+_CONTENT_OPTIONS = frozenset({"comment", "content", "group", "mode", "owner", "password", "shell", "validate"})
+"""The options that only say what a resource holds. An option in neither set may do either."""
+_RESULT_CONDITIONS = ("changed_when", "failed_when", "until")
+
+
+class ReadLoggingMode(RunMode):
+    """Runs tasks as `mode` does, and logs their reads."""
+
+    def __init__(self, mode: RunMode) -> None:
+        self._mode = mode
+
+    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
+        """Return the lookups of the inner mode."""
+        return self._mode.lookups(lookups)
+
+    def begin(self, work: Round) -> None:
+        """Pass `work` on to the inner mode."""
+        self._mode.begin(work)
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
+        """Return the inner mode's run, with a log of its own."""
+        return _LoggedTask(self._mode.task_run(context, task, host, gate), task)
+
+
+class _LoggedTask(ReadLog):
+    def __init__(self, run: RunnableTask, task: Task) -> None:
+        super().__init__()
+        self._run, self._task = run, task
+        self._false_conditions, self._lists = set[Part](), set[Part]()
+        self._item_keys: frozenset[str] | None = None
+
+    def skipped(self) -> TaskResult | None:
+        token = LOG.set(self)
+        try:
+            result = self._run.skipped()
+        finally:
+            LOG.reset(token)
+        return None if result is None else self._with_reads(result)
+
+    async def run(self) -> TaskResult:
+        outer = LOG.get()
+        LOG.set(self)
+        try:
+            return self._with_reads(await self._run.run())
+        finally:
+            if LOG.get() is self:  # a coroutine that is dropped may be closed in the context of another task
+                LOG.set(outer)
+
+    def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
+        value: Any = super().evaluate(part, function, *args)
+        if part[0] == "when" and not value.holds:
+            self._false_conditions.add(part)
+        elif part[0] == "option" and is_list(value):
+            self._lists.add(part)
+        elif part[0] == "loop" and self._task.loop_control and self._task.loop_control.label is not None:
+            self._item_keys = frozenset(loop_key(item) for item in value if not isinstance(item, Placeholder))
+        return value
+
+    def _with_reads(self, result: TaskResult) -> TaskResult:
+        reads = self._summary(result)
+        if reads == NO_READS:
+            return result
+        return replace(result, attachments=(result.attachments or Attachments())._replace(reads=reads))
+
+    def _summary(self, result: TaskResult) -> TaskReads:
+        by_field = defaultdict[str, set[Read]](set, deciding=set(self._loaded_files(result)))
+        conditions = set[tuple[str, Read]]()
+        # If one condition skips the whole task, it does not matter what the others, or the loop, have read.
+        is_off = result.skipped and "false_condition" in result.result
+        for part, logged in self.parts.items():
+            if not logged or part[0] in _RESULT_CONDITIONS:
+                continue
+            reads = set(map(_as_in_condition, logged)) if part[0] == "when" else logged
+            if part[0] == "when":
+                conditions.update((_digest(part), read) for read in reads)
+            if part in self._false_conditions:
+                by_field["deciding"] |= reads
+            elif not is_off:
+                by_field[self._field_of(part, is_loop=result.looped)] |= reads
+        return TaskReads(
+            deciding=frozenset(by_field["deciding"]),
+            item_names=frozenset(by_field["item_names"]),
+            options=frozenset(by_field["options"]),
+            conditions=frozenset(conditions),
+            false_conditions=frozenset(map(_digest, self._false_conditions)),
+            item_keys=self._item_keys,
+        )
+
+    def _field_of(self, part: Part, *, is_loop: bool) -> str:
+        """Return the field of `TaskReads` for `part`, which is not a false condition, or "" if it decides nothing."""
+        traits = traits_of(self._task.resolved_action)
+        if traits.layer in ("set_facts", "include_vars") or traits.regroups:
+            return "deciding"  # for the tasks that read its variables or groups
+        if part[0] == "when":
+            return ""
+        if part[0] != "option" or part in self._lists or self._task.kind in INCLUDES:
+            return "deciding"
+        # The name of an archive or patch is part of its identity.
+        if part[1] in _NAMING_OPTIONS or (part[1] == "src" and traits.name in ("unarchive", "patch", "synchronize")):
+            return "item_names" if is_loop else "deciding"
+        return "" if part[1] in _CONTENT_OPTIONS else "options"
+
+    def _loaded_files(self, result: TaskResult) -> Iterator[Read]:
+        """Yield the files that `include_vars` has found in a directory. It does not fail if one of them is gone."""
+        if traits_of(self._task.resolved_action).layer != "include_vars" or "dir" not in self._task.args:
+            return
+        name = str.__str__(str(self._task.args["dir"]))
+        for each in result.result.get("results", [result.result]):
+            paths = each.get("ansible_included_var_files")
+            yield from (Read(read_log.DIRECTORY, name, path) for path in ([*paths, ""] if is_list(paths) else ()))
+
+
+def _as_in_condition(read: Read) -> Read:
+    """A condition that looks for a file usually asks whether the work has been done already."""
+    if read.kind in (read_log.FILE, read_log.FILES):
+        return Read(read_log.STATE, "its condition looks at files, and so may read the host's state")
+    return read
+
+
+def _digest(condition: Part) -> str:
+    return f"{zlib.crc32(ascii(str.__str__(condition[1])).encode()):08x}"

@@ -1,0 +1,120 @@
+"""Tell whether what an expression has read is configuration, and whether that configuration was complete.
+
+`when: not installed.stat.exists` is false because the task has done its work, not because its author has turned it
+off. And `loop: "{{ ansible_play_hosts }}"` is shorter under `--limit`, although nobody has retired a host. A *doubt* is
+a phrase that says so. The reads come from `source.read_log`; no template's text is searched.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.graph.profiles import names_set_by
+from pyplay.run.dependencies import analyses_of
+from pyplay.source import read_log
+from pyplay.startup.dataclass import replace
+from pyplay.variables.magic import FALLBACKS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.planning.remove.trace import Trace
+    from pyplay.planning.remove.vanished import Shortfall
+    from pyplay.playbook.model import Play, Task
+    from pyplay.run.project import Project
+    from pyplay.source.read_log import Read
+
+_FACT_PREFIXES = ("ansible_", "getent_", "facter_", "ohai_")
+_PLATFORM_FACTS = frozenset({
+    "architecture", "distribution", "distribution_file_variety", "distribution_major_version",
+    "distribution_minor_version", "distribution_release", "distribution_version", "lsb", "machine", "os_family",
+    "pkg_mgr", "service_mgr", "system", "userspace_architecture", "userspace_bits", "virtualization_role",
+    "virtualization_type",
+})  # fmt: skip
+"""The facts that say what kind of machine a host is. They select a part of the configuration, and are no state."""
+_PLAY_HOSTS = ("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts")
+_GROUPS = ("groups", "group_names", "hostvars")
+_CONSTANTS = frozenset({
+    "ansible_check_mode", "ansible_collection_name", "ansible_dependent_role_names", "ansible_facts",
+    "ansible_index_var", "ansible_loop", "ansible_loop_var", "ansible_managed", "ansible_parent_role_names",
+    "ansible_parent_role_paths", "ansible_play_name", "ansible_play_role_names", "ansible_role_name",
+    "ansible_role_names", "ansible_search_path", "ansible_version", "dict", "inventory_hostname",
+    "inventory_hostname_short", "lookup", "omit", "playbook_dir", "q", "query", "range", "role_name", "role_names",
+    "role_path",
+})  # fmt: skip
+"""The names that no missing input can change. The keys of `ansible_facts` are reads of their own."""
+
+
+class Doubts:
+    """Tracks the variables that depend on host state or incomplete input. `OpenTasks` adds to them, task by task.
+
+    `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none.
+
+    Attributes:
+        all_variables: Why any variable may lack its usual value.
+        variables: The same for single variables, by name.
+        play_hosts: Why the hosts of a play may be fewer than usual, apart from `--limit`.
+        groups: Why the groups may lack hosts.
+        patterns: By play id, why its `hosts` may match fewer hosts than usual.
+    """
+
+    def __init__(self, project: Project, trace: Trace, shortfall: Shortfall, limit: str) -> None:
+        self._project, self._facts, self._shortfall = project, trace.facts, dict(shortfall.reads)
+        self._limit, self._limited_plays = limit, dict[int, bool]()
+        self.all_variables = self.groups = shortfall.inventory
+        self.play_hosts = next(iter(trace.failures.values()), "")
+        self.variables: dict[str, str] = {}
+        self.patterns: dict[int, str] = {}
+        self.add_results(project.loader.tasks.values())
+
+    def add_results(self, tasks: Iterable[Task]) -> None:
+        """Note the variables that `tasks` register."""
+        for task in (task for task in tasks if task.register):
+            self.variables |= {name: f"`{name}` holds the host's state" for name in names_set_by(task)}
+
+    def about(self, reads: Iterable[Read], play: Play, setback: str = "", *, has_facts: bool = True) -> str:
+        """Return why `reads` are no evidence of what the user wants, or "". The other arguments are `Evaluation`'s."""
+        return next(filter(None, self._doubts(sorted(reads), play, setback, has_facts=has_facts)), "")
+
+    def about_sources(self, reads: Iterable[Read]) -> str:
+        """Like `about`, but only ask whether a source of `reads` has vanished."""
+        return min((self._shortfall[read] for read in reads if read in self._shortfall), default="")
+
+    def _doubts(self, reads: list[Read], play: Play, setback: str, *, has_facts: bool) -> Iterator[str]:
+        """Yield doubts and empty strings. Users see only the first doubt, so the most specific ones come first."""
+        variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in _CONSTANTS]
+        names = {read.name for read in variables}
+        yield self.about_sources(reads)
+        yield from (self.variables.get(read.name, "") for read in variables)
+        if "hostvars" in names:
+            yield self._limit or self.play_hosts
+        if not names.isdisjoint(_PLAY_HOSTS):
+            yield self._limit if self._limit and self._is_limited(play) else ""
+            yield self.play_hosts or self.groups or self.patterns.get(play.id, "")
+        if not names.isdisjoint(_GROUPS):
+            yield self.groups
+        yield from (read.name for read in reads if read.kind == read_log.STATE)
+        yield from (self._about_variable(read, has_facts=has_facts) for read in variables)
+        if variables:
+            yield setback or self.all_variables
+
+    def _about_variable(self, read: Read, *, has_facts: bool) -> str:
+        name = read.name.removeprefix("ansible_facts.")
+        if read.source == read_log.MAGIC:
+            return "" if name in (*_PLAY_HOSTS, *_GROUPS) else f"`{name}` depends on how pyplay is called"
+        # A fact that the host lacks is state, too, as in `when: ansible_local is not defined`.
+        is_absent_fact = not read.source and read.name.startswith(_FACT_PREFIXES) and name not in FALLBACKS
+        if read.source != read_log.FACT and not is_absent_fact and name not in self._facts:
+            return ""
+        if name.removeprefix("ansible_") not in _PLATFORM_FACTS:
+            return f"the fact `{name}` is the host's state"
+        return "" if has_facts else "facts were not gathered"
+
+    def _is_limited(self, play: Play) -> bool:
+        """Whether `--limit` leaves out a host that `play` would have."""
+        if play.id not in self._limited_plays:
+            analyses = analyses_of(self._project, [play])
+            unlimited = replace(analyses, options=replace(analyses.options, limit=None))
+            hosts = analyses.hosts(play)  # empty if they are known only at run time
+            self._limited_plays[play.id] = not hosts or hosts != unlimited.hosts(play)
+        return self._limited_plays[play.id]

@@ -1,0 +1,141 @@
+"""Compare what a plan has read with what was read when a claim was last renewed.
+
+A source has *vanished* if it answered then, and is still asked for but absent now: a forgotten `-e`, an unset
+environment variable, a missing file or group. What the playbook makes of its absence is not the user's decision. A
+source that is still there and now says something else is such a decision, and so is a file that git shows as deleted.
+"""
+
+from __future__ import annotations
+
+import glob
+import os
+from collections import defaultdict
+from fnmatch import filter as matching
+from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.ledger.model import CONTROLLER
+from pyplay.planning.record.read_records import portable, project_reads
+from pyplay.planning.record.sources import missing_sources
+from pyplay.source import read_log
+from pyplay.source.read_log import Read
+from pyplay.startup.fork_safety import cached_property
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.record.git import Git
+    from pyplay.planning.record.read_records import ReadRecord
+    from pyplay.planning.remove.trace import Trace
+    from pyplay.run.project import Project
+
+_MUST_EXIST = {
+    read_log.GROUP: "the group {} does not exist",
+    read_log.PATTERN: "{}",
+    read_log.VARS_FILE: "the vars file {} was not read",
+}
+"""What is missed even if it was not read before, since its name may have been mistyped in the playbook."""
+
+
+class Shortfall(NamedTuple):
+    """How the inputs of a plan fall short of those of a claim. Claims with equal values share their `OpenTasks`.
+
+    Attributes:
+        inventory: How the inventory's sources do, or "".
+        reads: The reads of the plan that are no evidence, each with the reason.
+        conditions: See `ReadRecord`.
+    """
+
+    inventory: str = ""
+    reads: frozenset[tuple[Read, str]] = frozenset()
+    conditions: frozenset[tuple[str, Read]] = frozenset()
+
+
+class Comparison:
+    """Compares the reads of a plan, which are in `trace`, with records."""
+
+    def __init__(self, project: Project, ledger: Ledger, trace: Trace, git: Git) -> None:
+        self._project, self._ledger, self._git, self._root = project, ledger, git, git.checkout().root
+        reads = set(project_reads(project)).union(
+            *project.reads.parts.values(), *(each.reads.all | each.vars_files for each in trace.evaluations)
+        )
+        self._reads = {read: portable(read, project, self._root) for read in reads}
+        self._state = {read: doubt for read in reads if (doubt := self._state_doubt(read))}
+        options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
+        self._extra_files = {portable(read, project, self._root).name for read in options}
+
+    def shortfall(self, record: ReadRecord | None, inventory_sources: str) -> Shortfall:
+        """Return the shortfall for a claim with this `record`, whose `Claim.sources` is `inventory_sources`."""
+        commit = record.checkout.commit if record else ""
+        then = defaultdict[tuple[str, str], set[str]](set)
+        for kind, name, source in record.reads if record else ():
+            then[kind, name].add(source)
+        doubts = {read: doubt for read, now in self._reads.items() if (doubt := self._doubt(now, then, commit))}
+        inventory = missing_sources(
+            self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
+        )
+        conditions = record.conditions if record else frozenset[tuple[str, Read]]()
+        return Shortfall(inventory, frozenset((self._state | doubts).items()), conditions)
+
+    def _doubt(self, now: Read, then: Mapping[tuple[str, str], set[str]], commit: str) -> str:
+        """Return which source of the read `now` has vanished, or "". `then` has the earlier sources of each name."""
+        if (sources := then.get((now.kind, now.name))) is None:
+            return "" if now.source else _MUST_EXIST.get(now.kind, "").format(now.name)
+        extra_file = now.source.removeprefix(read_log.EXTRA_VARS)
+        if extra_file != now.source and (read_log.OPTION, extra_file) not in then:
+            return ""  # the user has given the value with this command, directly or in a new file
+        others = sorted(sources - {"", now.source})
+        return next(filter(None, (self._absence(source, now, commit) for source in others)), "")
+
+    def _absence(self, source: str, now: Read, commit: str) -> str:
+        """Return a phrase if `source`, which once answered the read `now`, has vanished."""
+        if now.kind == read_log.MEMBERSHIP or source.startswith(read_log.OF_GROUP):
+            group = source.removeprefix(read_log.OF_GROUP)
+            return "" if group in self._project.inventory.groups else _MUST_EXIST[read_log.GROUP].format(group)
+        if source.startswith(read_log.EXTRA_VARS):
+            file = source.removeprefix(read_log.EXTRA_VARS)
+            if file in self._extra_files or (file and self._git.has_deleted(file[1:], commit)):
+                return ""
+            return f"it was applied with `-e {file or now.name + '=…'}`, which is not given now"
+        phrases = {
+            (read_log.VARIABLE, read_log.PROMPT): "the prompt for `{}` was not answered",
+            (read_log.VARIABLE, read_log.FACT): "the fact `{}` was not gathered",
+            (read_log.ENVIRONMENT, read_log.PRESENT): "the environment variable {} is not set, or empty",
+            (read_log.GROUP, read_log.PRESENT): _MUST_EXIST[read_log.GROUP],
+        }
+        if (now.kind, source) in phrases:
+            return phrases[now.kind, source].format(now.name)
+        phrase = self._missing_file(source, now)
+        return "" if not phrase or self._git.has_deleted(source, commit) else phrase
+
+    def _missing_file(self, path: str, now: Read) -> str:
+        if now.kind == read_log.FILES:
+            return f"no file matches {path} any more"
+        if now.kind == read_log.ROLE_FILE:
+            exists = now.source or glob.glob(path, root_dir=self._root)  # noqa: PTH207  # it may be absolute
+            return "" if exists else f"{now.name} is missing"
+        if now.kind == read_log.VARS_FILE and not now.source:
+            return _MUST_EXIST[now.kind].format(now.name)
+        return "" if os.path.exists(Path(self._root, path)) else f"the file {path} is missing"  # noqa: PTH110  # never raises
+
+    def _state_doubt(self, read: Read) -> str:
+        """Return a phrase if `read` is of files that are not known to be configuration."""
+        if read.kind not in (read_log.FILE, read_log.FILES):
+            return ""
+        if read.name.startswith(("/", "~")) and not read.name.startswith(self._own_directories):
+            return f"{read.name} is outside the project, and may be the host's state"
+        if read.source and matching(self._managed_paths, os.path.normpath(read.source)):
+            return f"a task writes {read.name}, so it is the host's state"
+        return ""
+
+    @cached_property
+    def _own_directories(self) -> tuple[str, ...]:
+        loader = self._project.loader
+        plays, roles = (play.basedir for play in loader.plays.values()), (role.path for role in loader.roles.values())
+        inventories = (files.basedir for files in self._project.inventory.vars_files)
+        return tuple({f"{directory}/" for directory in (self._root, *plays, *roles, *inventories)})
+
+    @cached_property
+    def _managed_paths(self) -> list[str]:
+        return [key.id.file for key in self._ledger.entries(CONTROLLER)]

@@ -1,0 +1,252 @@
+"""A prune compares what it reads with what the last apply read, and never overrules a newer run."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import shutil
+import sqlite3
+import subprocess
+from contextlib import closing
+
+import pytest
+from prunes import apply, check, copy, judged, write
+
+from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NO_RECORD, NOT_ASKED_FOR, TASK_IS_GONE
+
+pytestmark = pytest.mark.long
+
+
+def git(pyplay, *words):
+    command = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", *words]
+    subprocess.run(command, cwd=pyplay.root, env=pyplay.environ, check=True, capture_output=True)
+
+
+def commit(pyplay, *words):
+    pyplay.write({".gitignore": "/t\n/home\n/.pyplay\n"})
+    for command in (["init"], ["add", "--all"], ["commit", "--allow-empty", "--message=edit", *words]):
+        git(pyplay, *command)
+
+
+def files(pyplay):
+    return sorted(path.name for path in (pyplay.root / "t").glob("[!.]*"))
+
+
+def test_a_forgotten_option_is_followed_wherever_its_value_goes(pyplay):
+    pyplay.write({
+        "group_vars/all.yml": "wanted: false",
+        "item.yml": json.dumps([copy("of_item", when="item")]),
+        "True.yml": json.dumps([copy("imported")]),
+        "False.yml": "[debug: ]",
+    })  # fmt: skip
+    tasks = [
+        copy("direct", when="wanted"),
+        {"set_fact": {"derived": "{{ wanted }}"}},
+        copy("derived", when="derived"),
+        {"include_tasks": "item.yml", "loop": ["{{ wanted }}"]},
+        copy("{{ wanted | ternary('named', 'other') }}"),
+        {"import_tasks": "{{ wanted | default(false) }}.yml"},
+    ]
+    second = {"hosts": "{{ 'a' if wanted | default(false) else '!all' }}", "tasks": [copy("of_play")]}
+    write(pyplay, {"tasks": tasks}, second)
+    apply(pyplay, "-ia,", "-e{wanted: true}")
+    names = ["direct", "derived", "of_item", "named", "imported", "of_play"]
+    apply(pyplay, "-ia,")  # this must not make the ledger forget the option
+    check(judged(pyplay, "-ia,"), dict.fromkeys(names, "`-e wanted=…`, which is not given"))
+    expected = dict.fromkeys(names, NOT_ASKED_FOR) | {"imported": TASK_IS_GONE, "of_play": HOST_HAS_LEFT}
+    check(judged(pyplay, "-ia,", "-e{wanted: false}"), expected)
+
+
+def test_only_the_sources_that_are_still_asked_for_keep_anything(pyplay):
+    pyplay.write({"on.yml": "of_file: true", "edited.yml": "{edited: true, other: 1}"})
+    pyplay.environ |= {"UNSET": "hunter2", "EMPTY": "yes", "CHANGED": "yes"}
+    tasks = [copy(name, when=f"lookup('env', '{name}') not in ['', 'no']") for name in ("UNSET", "EMPTY", "CHANGED")]
+    tasks += [
+        copy(name, when=f"{name} | default(false, true) | bool") for name in ("of_file", "edited", "prompted", "blank")
+    ]
+    play = {"vars_prompt": [{"name": "prompted", "default": "no"}]}
+    write(pyplay, play | {"tasks": [*tasks, copy("deleted", when="of_file"), copy("old_name", when="of_file")]})
+    apply(pyplay, "-ia,", "-e@on.yml", "-e@edited.yml", "-eprompted=yes blank=yes")
+    assert "hunter2" not in pyplay("ledger", "pull").out
+    write(pyplay, play | {"tasks": [*tasks, copy("old_name", when="of_file is defined") | {"name": "New name"}]})
+    pyplay.write({"edited.yml": "other: 1"})
+    pyplay.environ |= {"EMPTY": "", "CHANGED": "no"}
+    del pyplay.environ["UNSET"]
+    expected = {
+        "UNSET": "UNSET is not set", "EMPTY": "or empty", "CHANGED": NOT_ASKED_FOR, "of_file": "-e @on.yml",
+        "edited": NOT_ASKED_FOR, "prompted": "-e prompted", "blank": "-e blank", "deleted": TASK_IS_GONE,
+        "old_name": "-e @on.yml",
+    }  # fmt: skip
+    check(judged(pyplay, "-ia,", "-e@edited.yml", "-eblank="), expected)
+
+
+def test_each_apply_refreshes_the_record(pyplay):
+    write(pyplay, {"tasks": [copy("file", when="wanted")]})
+    apply(pyplay, "-ia,", "-e{wanted: true}")
+    pyplay.write({"group_vars/all.yml": "wanted: true"})
+    apply(pyplay, "-ia,")
+    pyplay.write({"group_vars/all.yml": "wanted: false"})
+    check(judged(pyplay, "-ia,"), {"file": NOT_ASKED_FOR})
+
+
+def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
+    sources = {
+        "of_group": "group_vars/all.yml", "of_host": "host_vars/a.yml", "of_role": "roles/r/defaults/main.yml",
+        "of_play": "play.yml", "of_first": "first.yml", "of_directory": "more/one.yml",
+    }  # fmt: skip
+    pyplay.write({path: f"{name}: true" for name, path in sources.items()})
+    pyplay.write({"roles/r/tasks/main.yml": "[debug: ]", "more/other.yml": "other: 1", "sites/of_glob": ""})
+    task = {name: copy(name, when=f"{name} is defined") for name in sources}
+    globbed = copy("{{ item | basename }}", with_fileglob="sites/*")
+    found = copy("of_{{ item | basename | splitext | first }}", with_first_found=["first.yml", "more/other.yml"])
+    write(
+        pyplay,
+        {"roles": ["r"], "tasks": [globbed, found, task["of_group"], task["of_host"], task["of_role"]]},
+        {"vars_files": ["play.yml", "never_there.yml"], "tasks": [task["of_play"]]},
+        {"tasks": [{"include_vars": {"dir": "more"}}, task["of_directory"]]},
+    )
+    commit(pyplay)
+    apply(pyplay, "-ia,")
+    for path in (*sources.values(), "sites/of_glob"):
+        (pyplay.root / path).unlink()
+    check(judged(pyplay, "-ia,"), sources | {"of_glob": "no file matches sites/*"})
+    commit(pyplay)
+    check(judged(pyplay, "-ia,"), dict.fromkeys([*sources, "of_glob"], NOT_ASKED_FOR))
+
+
+def test_a_group_that_has_vanished_is_not_empty(pyplay):
+    pyplay.write({"inv": "[web]\na\n[web:vars]\ninline=1\n", "group_vars/web.yml": "of_file: true"})
+    conditions = {
+        "member": "'web' in group_names", "listed": "groups.web | default([]) | length > 0",
+        "inline": "inline is defined", "of_file": "of_file is defined",
+    }  # fmt: skip
+    tasks = [copy(name, when=condition) for name, condition in conditions.items()]
+    write(pyplay, {"tasks": tasks}, {"hosts": "web:never_there", "tasks": [copy("played")]})
+    apply(pyplay, "-iinv")
+    pyplay.write({"inv": "[www]\na\n"})
+    check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, "group web does not") | {"played": "'web' matches no"})
+    pyplay.write({"inv": "a\n[web]\n"})
+    check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, NOT_ASKED_FOR) | {"played": HOST_HAS_LEFT})
+
+
+PLUGIN = """
+    import os
+    class FilterModule:
+        def filters(self):
+            return {"absent": lambda path: not os.path.exists(path), "site": lambda name: name + os.environ["ENDING"]}
+"""
+
+
+def test_whatever_is_not_known_to_be_configuration_is_state(pyplay):
+    pyplay.write({"filter_plugins/own.py": PLUGIN})
+    tests = {
+        "full_name": ("[path] | reject('ansible.builtin.exists')", "the test `ansible.builtin.exists`"),
+        "computed": ("[{'p': path}] | rejectattr('p', 'exi' ~ 'sts')", "the test `exists`"),
+        "plugin": ("[path] | map('absent') | select", "the filter `absent`"),
+        "command": ("query('lines', 'test -e ' ~ path ~ ' || echo x')", "the lookup `lines`"),
+        "globbed": ("[path] | difference(query('fileglob', path))", "a task writes"),
+    }
+    tasks = [
+        copy(name, loop=f"{{{{ {loop} }}}}", vars={"path": f"{pyplay.root}/t/{name}"})
+        for name, (loop, _) in tests.items()
+    ]
+    tasks += [
+        {"stat": {"path": "t/guarded"}, "register": "found"},
+        copy("guarded", when="on and not found.stat.exists"),
+    ]
+    write(pyplay, {"tasks": tasks})
+    apply(pyplay, "-ia,", "-e{'on': true}")
+    expected = {name: reason for name, (_, reason) in tests.items()}
+    check(judged(pyplay, "-ia,", "-e{'on': false}"), expected | {"guarded": "`found` holds"})
+
+
+def test_a_plugin_that_names_the_resources_does_not_keep_a_dropped_item(pyplay):
+    pyplay.write({"filter_plugins/own.py": PLUGIN})
+    pyplay.environ["ENDING"] = ""
+    ways = {"plain": {}, "label": {"loop_control": {"label": "{{ item | site }}"}}}
+    tasks = [copy(name + "-{{ item | site }}", loop="{{ sites }}", **keywords) for name, keywords in ways.items()]
+    write(pyplay, {"tasks": tasks})
+    apply(pyplay, "-ia,", "-e{sites: [a, b]}")
+    check(judged(pyplay, "-ia,", "-e{sites: [a, c]}"), {f"{name}-b": NOT_ASKED_FOR for name in ways})
+    pyplay.environ["ENDING"] = "2"
+    expected = {f"{name}-{site}": "the filter `site`" for name in ways for site in "ab"}
+    check(judged(pyplay, "-ia,", "-e{sites: [a, b]}"), expected)
+
+
+def test_neither_a_dormant_task_nor_one_that_tidies_up_stops_a_prune(pyplay):
+    tasks = [
+        copy("{{ item }}", loop="{{ sites }}"),
+        {"command": "echo tidied", "register": "listed"},
+        copy("{{ item.path }}", loop="{{ found.files | default([]) }}"),
+        {"find": {"paths": "t"}, "register": "found", "when": False},
+        {"file": {"path": "t/{{ item }}", "state": "absent"}, "loop": "{{ listed.stdout_lines | difference(sites) }}"},
+    ]
+    write(pyplay, {"tasks": tasks})
+    apply(pyplay, "-ia,", "-e{sites: [kept, dropped, tidied]}")
+    assert "Pruned: 1 removed." in apply(pyplay, "-ia,", "-e{sites: [kept]}", "--prune")
+    assert files(pyplay) == ["kept"]
+
+
+def test_a_saved_plan_is_stale_once_a_newer_run_has_wanted_its_orphan(pyplay):
+    guarded = [{"stat": {"path": "t/file"}, "register": "found"}, copy("file", when="not found.stat.exists")]
+
+    def save(*words):
+        write(pyplay, {"tasks": guarded[:1]})
+        assert pyplay("plan", "site.yml", "-ia,", "-clocal", *words).code == 0
+
+    write(pyplay, {"tasks": guarded})
+    apply(pyplay, "-ia,")
+    save("--prune", "-oold.plan")
+    save("--destroy", "-odown.plan")
+    write(pyplay, {"tasks": guarded})
+    apply(pyplay, "-ia,")  # it wants the file, although it skips the task
+    save("--prune", "-onew.plan")
+    apply(pyplay, "-ia,")  # it agrees with the new plan
+    for name in ("old.plan", "down.plan"):
+        done = pyplay("apply", name)
+        assert (done.code, "still wanted by the newer run" in done.err, files(pyplay)) == (6, True, ["file"])
+    assert (pyplay("apply", "new.plan").code, files(pyplay)) == (0, [])
+
+
+def test_a_checkout_removes_nothing_that_a_later_commit_has_wanted(pyplay):
+    write(pyplay, {"tasks": [copy("old")]})
+    commit(pyplay)
+    write(pyplay, {"tasks": [copy("old"), copy("new")]})
+    commit(pyplay)
+    apply(pyplay, "-ia,")
+    git(pyplay, "checkout", "-b", "behind", "HEAD~")
+    assert "which this checkout lacks" in apply(pyplay, "-ia,", "--prune")
+    commit(pyplay)  # its date is later, but its history is not
+    check(judged(pyplay, "-ia,"), {"new": "which this checkout lacks"})
+    git(pyplay, "checkout", "-")
+    write(pyplay, {"tasks": [copy("old")]})
+    commit(pyplay, "--amend")
+    check(judged(pyplay, "-ia,"), {"new": TASK_IS_GONE})
+
+
+def test_a_shallow_clone_goes_by_the_dates(pyplay):
+    write(pyplay, {"tasks": [copy("file")]})
+    commit(pyplay)
+    apply(pyplay, "-ia,")
+    write(pyplay, {"tasks": []})
+    for year, expected in ((2001, "which this checkout lacks"), (2099, TASK_IS_GONE)):
+        pyplay.environ["GIT_COMMITTER_DATE"] = f"{year}-01-01T00:00:00Z"
+        commit(pyplay)
+        git(pyplay, "clone", "--depth=1", pyplay.root.as_uri(), f"home/{year}")
+        shutil.rmtree(pyplay.root / ".git")
+        (pyplay.root / f"home/{year}/.git").rename(pyplay.root / ".git")
+        check(judged(pyplay, "-ia,"), {"file": expected})
+
+
+def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_rest(pyplay):
+    write(pyplay, {"tasks": [copy("{{ item }}", loop=["a *", "a b", "c"]), copy("deleted")]})
+    apply(pyplay, "-ia,")
+    with closing(sqlite3.connect(pyplay.root / ".pyplay/ledger.db")) as database, database:
+        database.execute("DELETE FROM pyplay_documents WHERE kind IN ('renewals', 'wanted')")
+    write(pyplay, {"tasks": [copy("{{ item }}", loop=["c"])]})
+    out = apply(pyplay, "-ia,", "--prune")
+    assert (out.count(NO_RECORD), files(pyplay)) == (2, ["a *", "a b", "c"])
+    words = next(shlex.split(line.partition("to remove it: pyplay")[2]) for line in out.splitlines() if "a *'" in line)
+    assert (pyplay(*words, "--auto-approve").code, files(pyplay)) == (0, ["a b", "c"])
+    again = pyplay(*words, "--auto-approve")
+    assert (again.code, "has no resource" in again.err) == (1, True)
