@@ -4,6 +4,7 @@ usage: device_sweep.py DIRECTORY CONNECTION NETWORK_OS EVERY
 
 It takes every EVERY-th module, and writes `report.json` into DIRECTORY. The examples name outside addresses, so it
 refuses to run unless loopback is the only interface. `tests/plugins/network/test_sweep.py` starts it that way.
+PYPLAY_ORACLE_LIBRARIES may name a directory with ncclient, jxmlease and xmltodict, if ansible-core lacks them.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ _EXAMPLES = re.compile(r"""(?ms)^EXAMPLES = (r?("{3}|'{3}).*?\2)""")
 _TEMPLATE = re.compile(r"(?s)\{\{.*?\}\}|\{%.*?%\}|<your?_own_value>")
 _ADDRESSES = ("host", "hostname", "server_url", "remote_scp_server")
 _LOCAL_PATHS = ("output_path", "backup_options", "local_file_directory")
-_CRASH = re.compile(r"Task failed: (?:Module failed: )?(.*?)(?: \(\w+\))?$", re.DOTALL)
+_CRASH = re.compile(r"Task failed: (?:Module failed: )?(.*?)(?: \([\w.]+\))?$", re.DOTALL)
 _CAUGHT_CRASH = re.compile(r"object (has no|is not)|^'[^']*'$|out of range|returned no result|unexpected keyword")
 _SIOCSIFFLAGS, _IFF_UP = 0x8914, 1
 

@@ -41,6 +41,8 @@ def _output(device, line):
         "show session-config diffs": "+something",
         "compare": "+something",
     }
+    if line == "show | compare":
+        return outputs["compare"]
     usual = json.dumps(_FACTS) if line.endswith("json") else outputs.get(line.partition(" |")[0], "")
     return device.answers.get(line, usual)
 
@@ -154,9 +156,7 @@ class _Api(BaseHTTPRequestHandler):
         if "jsonrpc" in self.path:
             return self.json_rpc(body["method"], body["params"])
         if self.path.startswith("/web_api/"):
-            is_read = self.path.startswith(
-                ("/web_api/show-", "/web_api/equals", "/web_api/where-used", "/web_api/keep")
-            )
+            is_read = self.path.rpartition("/")[2].startswith(("show-", "equals", "where-used", "keepalive"))
             is_missing = self.path.endswith("/equals")
             return (
                 is_read,

@@ -1,8 +1,16 @@
 """Let a plain run that has stopped go on, and keep its pending handlers.
 
+It decides which tasks a host runs again, from the results that the stopped run has recorded.
+
 Every plain run keeps a `journal` of its results in memory. If the run stops, `stops` turns the journal into a
-checkpoint. To resume, the engine runs the playbooks from the start, while `replay` answers with the checkpoint's
-results instead of running their tasks. Includes, blocks, batches, variables and notifications thus rebuild themselves.
-A `rehearsal` does the same beforehand without any host, to find what the user has to decide. `configuration` and
-`routes` keep where the run ran. `tests/parity/random_projects/broken_runs.py` holds all this to the unbroken run.
+checkpoint. A host's *steps* are its finished tasks. Its *places* are those that must run again: they have failed, were
+running, or had left their work `uncommitted` in a device's session.
+
+To resume, the engine runs the playbooks from the start, while `replay` answers with the steps' results instead of
+running their tasks. Includes, blocks, batches, variables and notifications thus rebuild themselves.
+
+That is safe only while the project and the hosts are what they were. So a `rehearsal` first replays without any host,
+and compares the tasks (`fingerprints`), the settings (`configuration`) and the addresses (`routes`). The user decides
+about each difference, and about each task whose outcome is unknown.
+`tests/parity/random_projects/broken_runs.py` holds all this to the unbroken run.
 """

@@ -94,6 +94,7 @@ class Stop:
         uncertainties: Why further tasks would run again, besides those that failed or were running.
         has_recovered: Whether tasks of `rescue` or `always` ran after the failure.
         run: The id of the run in which the host was last looked at, if that is not the checkpoint's own.
+        has_lost_work: Whether some `places` had finished, but their work has ended with a device's session.
     """
 
     description: str
@@ -103,6 +104,7 @@ class Stop:
     uncertainties: Sequence[str] = ()
     has_recovered: bool = False
     run: str = ""
+    has_lost_work: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -324,6 +324,9 @@ class Rehearsal(Replay):
             message = f"--done '{self.choices.done}' matches no host that has a task in doubt"
             raise AuthorError.of("resume-done", message, help="to skip a task that has failed, give it `when: false`")
         for host, places in doubts.items():
+            if places and stops[host].has_lost_work:
+                message = f"--done is refused: what {host} had not committed has ended with its session"
+                raise AuthorError.of("resume-done", message, help="resume without --done, which sends it again")
             for place in places:
                 if (task := tasks.get((host, place.key))) is None:
                     message = f"--done cannot apply to {host}, which would not go on at '{place.label}'"

@@ -176,6 +176,7 @@ class _Maker:
             pending=pending,
             uncertainties=uncertainties,
             has_recovered=has_recovered,
+            has_lost_work=bool(lost),
         )
 
     def _shown_name(self, entry: SentTask, host: str) -> str:

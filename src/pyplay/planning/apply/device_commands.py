@@ -128,9 +128,11 @@ def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: 
     planned, now = step.diffs[-1], diffs[-1] if diffs else {}
     if now.get(DOUBT) and not planned.get(DOUBT, True) and now[REQUESTS][:1] == planned[REQUESTS][:1]:
         return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
-    key = REQUESTS if REQUESTS in planned else COMMANDS
+    # A plan that has no requests of a dry run shows the commands that the module reports in check mode.
+    has_requests = REQUESTS in planned and (planned[REQUESTS] or not planned[DOUBT])
+    key = REQUESTS if has_requests else COMMANDS
     old, new = planned[key], now.get(key, [])
-    if planned.get(DOUBT) and new[: len(old)] == old:
+    if has_requests and planned[DOUBT] and new[: len(old)] == old:
         return []
     # Resource modules take some orders from sets, which differ from one process to the next.
     has_same_state = DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE)

@@ -38,14 +38,15 @@ class Shell:
 
     Attributes:
         unanswered: How many commands were sent since the last answer ended.
-        prompt: The line with which that answer ended.
+        prompt: The line with which that answer ended. `first_prompt` is the one after the login.
         command: The command that is being answered. `answer` is its output so far.
         searched: How much of `answer` was searched for an error. `has_error` says whether there is one.
     """
 
     def __init__(self, link: Link, gate: Gate) -> None:
         self._link, self._gate, self.ssh = link, gate, self
-        self.unanswered, self.prompt, self._echoes = 0, b"", True
+        self.prompt = self.first_prompt = b""
+        self.unanswered, self._echoes = 0, True
         self.expect(b"")
 
     def expect(self, command: bytes) -> None:
@@ -162,6 +163,9 @@ class CliConnection:
                 super()._connect()
         except AnsibleConnectionFailure as error:  # the device may be waiting for a password, or still have its pager
             self.link.fail(str(error))
+        if not self.link.is_established:
+            self.ssh_type_conn.first_prompt = self.ssh_type_conn.prompt
+            self.gate.uncommitted.clear()
         self.link.is_established = True
         return self
 
@@ -228,9 +232,10 @@ class CliConnection:
         self.ssh_type_conn.answer = response
         if not super()._find_prompt(response[-_WINDOW:]):
             return False
-        end, uncommitted = response[-_OVERLAP:].strip(), self.gate.uncommitted
-        self.ssh_type_conn.prompt = end.rpartition(b"\n")[2]
-        (uncommitted.add if _CONFIGURING.search(end) else uncommitted.discard)("configuration mode")
+        shell, end, uncommitted = self.ssh_type_conn, response[-_OVERLAP:].strip(), self.gate.uncommitted
+        shell.prompt = end.rpartition(b"\n")[2]
+        is_configuring = _CONFIGURING.search(end) and shell.prompt != shell.first_prompt
+        (uncommitted.add if is_configuring else uncommitted.discard)("configuration mode")
         return True
 
     def _find_error(self, response: bytes) -> bool:

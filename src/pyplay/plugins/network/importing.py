@@ -30,8 +30,10 @@ _STATEFUL = {
     for name in ("basic", "secrets", "common.warnings", "common.arg_spec", "common.parameters")
 }
 
+# A resource module compiles hundreds of patterns each time that its files are executed. So they import this copy of
+# `re`, whose cache is large enough for a collection. The real module stays as it is.
 _RE = ModuleType("re")
-vars(_RE).update(vars(re), compile=lru_cache(1 << 14)(re.compile))  # the cache of `re` is too small for one collection
+vars(_RE).update(vars(re), compile=lru_cache(1 << 14)(re.compile))
 
 
 class CodeCache:

@@ -68,7 +68,8 @@ class _Session(Session):
                 for operation in operations:
                     track(operation, self._gate.uncommitted)
         else:
-            success = f'<rpc-reply xmlns="{BASE_NS_1_0}" message-id="{rpc.get("message-id")}"><ok/></rpc-reply>'
+            content = "<ok/>" if rpc.find("{*}command") is None else "<output>assumed</output>"
+            success = f'<rpc-reply xmlns="{BASE_NS_1_0}" message-id="{rpc.get("message-id")}">{content}</rpc-reply>'
             reply = self._exchange(message) if self._may_try(requests) else success
             for operation in operations:
                 track(operation, self._gate.dry_run.uncommitted)

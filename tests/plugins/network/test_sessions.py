@@ -1,0 +1,130 @@
+"""How a session begins, how it keeps answers apart, and what `resume` does about the work that has ended with it."""
+
+from __future__ import annotations
+
+import asyncio
+
+import asyncssh
+import pytest
+from devices import Shell
+from network import switches
+from vendors import Netconf, vendor_device
+
+pytestmark = pytest.mark.long
+
+TRANSACTION = """
+    - ansible.netcommon.netconf_config: {content: <config><a>early</a></config>}
+    - {name: lock, ansible.netcommon.netconf_rpc: {rpc: lock, content: <target><candidate/></target>}}
+    - shell: echo once >>{{ playbook_dir }}/count
+    - name: edit
+      ansible.netcommon.netconf_config: {content: "<config><a>{{ item }}</a></config>", lock: never, commit: false}
+      loop: [one, two]
+    - command: test -e {{ playbook_dir }}/approved
+    - ansible.netcommon.netconf_rpc: {rpc: commit}
+"""
+
+
+def test_resume_redoes_the_uncommitted_tasks_and_no_others(rack, tmp_path):
+    with vendor_device(rack, "netconf", "ansible.netcommon.default") as device:
+        rack.play(TRANSACTION, code=2)
+        assert "the uncommitted work of 'edit'" in rack.run("resume", code=1)
+        rack.run("resume", "--yes", code=2)
+        (tmp_path / "approved").touch()
+        rack.run("resume", "--yes")
+    assert [line.split()[-1][-3:] for line in device.config][-2:] == ["one", "two"]
+    assert (device.heard.count("commit"), (tmp_path / "count").read_text()) == (2, "once\n")
+
+
+def test_the_probes_of_an_apply_leave_its_own_transaction_alone(rack, tmp_path):
+    (tmp_path / "approved").touch()
+    with vendor_device(rack, "netconf", "ansible.netcommon.default") as device:
+        rack.write(TRANSACTION)
+        rack.run("apply", "site.yml", "--auto-approve")
+    assert [line.split()[-1][-3:] for line in device.config][-2:] == ["one", "two"]
+
+
+def test_resume_enters_the_mode_again_in_which_a_loop_has_stopped(rack):
+    async def hang_up_once(_):
+        del switch.answers["end"]
+        raise EOFError
+
+    switch, lines = rack.add(), ["configure terminal", "logging host one", "end"]
+    switch.answers["end"] = hang_up_once
+    loop = ["write memory", *lines]
+    rack.play(f"- {{ansible.netcommon.cli_command: {{command: '{{{{ item }}}}'}}, loop: {loop}}}", code=2)
+    assert "--done is refused" in rack.run("resume", "--done", "sw1", code=None)
+    rack.run("resume", "--yes")
+    assert [line for line in switch.heard if line in loop] == loop + lines
+
+
+def test_resume_saves_the_lines_that_had_arrived(rack):
+    switch, save = rack.add(), "copy running-config startup-config"
+    switch.answers[save] = switches.INVALID
+    rack.play("- cisco.ios.ios_config: {lines: [logging host one], save_when: changed}", code=2)
+    rack.run("resume", "--yes", code=2)
+    del switch.answers[save]
+    assert "changed=1" in rack.run("resume", "--yes")
+    assert (switch.heard.count("logging host one"), switch.heard.count(save)) == (1, 3)
+
+
+class Stuttering(Shell):
+    """Its second prompt crosses each command on the line."""
+
+    async def ask(self, prompt, *, echo=True):
+        if not echo:
+            return await super().ask(prompt, echo=False)
+        self.write(prompt)
+        line = (await self.process.stdin.readuntil("\r")).strip()
+        self.write(f"\n*Mar 1 link up\n{prompt}")
+        await asyncio.sleep(0.03)  # longer than the silence that ends an answer
+        self.write(f"{line}\n")
+        return line
+
+
+class WithoutEcho(Shell):
+    async def ask(self, prompt, *, echo=True):
+        return await super().ask(prompt, echo=False)
+
+
+@pytest.mark.parametrize("shell", [Stuttering, WithoutEcho])
+def test_each_command_gets_its_own_answer(rack, shell):
+    rack.add(shell=shell).answers |= {"show a": "A", "show b": "B"}
+    rack.play("""
+        - {cisco.ios.ios_command: {commands: [show a, show b]}, register: r, failed_when: "r.stdout != ['A', 'B']"}
+        - {cisco.ios.ios_command: {commands: nonsense}, register: r, failed_when: "'Invalid' not in r.msg"}
+    """)
+
+
+def test_a_password_comes_before_the_users_keys(rack, tmp_path):
+    class Login(switches.Login):
+        def public_key_auth_supported(self):
+            return True
+
+        def validate_public_key(self, _username, key):
+            offered.append(key)
+            return False
+
+    offered = []
+    asyncssh.generate_private_key("ssh-ed25519").write_private_key(key := tmp_path / "key")
+    key.chmod(0o600)
+    switch = rack.add(server={"login": Login}, ssh_extra_args=f"-o IdentityFile={key}")
+    rack.play("- cisco.ios.ios_command: {commands: show version}")
+    assert (switch.logins, offered) == (1, [])
+
+
+@pytest.mark.parametrize("client", ["built-in", pytest.param("system", marks=pytest.mark.needs("ssh"))])
+def test_junos_without_the_subsystem_is_reached_by_a_command(rack, monkeypatch, client):
+    # The server makes its processes by itself, and has no option to refuse a subsystem.
+    monkeypatch.setattr(asyncssh.SSHServerProcess, "subsystem_requested", lambda *_: False)
+    device = rack.add(shell=Netconf, connection="netconf", network_os="junipernetworks.junos.junos", become=None)
+    rack.play("- junos_command: {commands: show arp}", *rack.client(client))
+    assert "show arp" in device.heard
+
+
+def test_netconf_needs_no_platform_but_doctor_names_a_missing_one(rack):
+    device = rack.add(shell=Netconf, connection="netconf", network_os="auto", become=None)
+    rack.play("- ansible.netcommon.netconf_get:")
+    assert "get" in device.heard
+    rack.describe("other", connection="netconf", network_os="acme.boxes.box")
+    findings = rack.run("doctor", "site.yml", code=None)
+    assert ("acme.boxes" in findings, "'auto'" in findings) == (True, False)
