@@ -5,10 +5,10 @@ The hub follows RFC 6749 with Keycloak's error answers, and sends downloads on t
 
 import json
 import os
+import select
 import socket
 import socketserver
 import ssl
-import threading
 from base64 import b64encode
 from contextlib import closing, suppress
 from http.server import BaseHTTPRequestHandler
@@ -179,18 +179,21 @@ class Proxy(socketserver.StreamRequestHandler):
             self.wfile.write(b"HTTP/1.1 407 Proxy Authentication Required\r\n\r\n")
             return
         self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
-        with socket.create_connection(self.server.target) as target:
-            back = threading.Thread(target=self.copy, args=(target, self.connection))
-            back.start()
-            self.copy(self.connection, target)
-            back.join()
+        with socket.create_connection(self.server.target) as target, suppress(OSError):
+            other = {target: self.connection, self.connection: target}
+            while data := (source := select.select(list(other), [], [])[0][0]).recv(1 << 16):
+                other[source].sendall(data)
 
-    def copy(self, source, target):
-        with suppress(OSError):
-            while data := source.recv(1 << 16):
-                target.sendall(data)
-        with suppress(OSError):
-            target.shutdown(socket.SHUT_WR)
+
+def test_an_https_proxy_gets_its_password_over_tls(project, hub):
+    configure(project, hub, "password")
+    proxy = Server(("127.0.0.1", 0), Proxy)
+    proxy.socket = hub.socket.context.wrap_socket(proxy.socket, server_side=True)
+    vars(proxy).update(requests=[], target=hub.server_address)
+    with serving(proxy):
+        project.environ |= {"https_proxy": f"https://me:pass@localhost:{proxy.server_port}", "no_proxy": "127.0.0.1"}
+        project("acme.app")
+    assert set(proxy.requests) == {f"localhost:{hub.server_port}"}
 
 
 def test_proxies_and_certificate_authorities(project, hub):

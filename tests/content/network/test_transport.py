@@ -60,6 +60,22 @@ def test_https_goes_through_a_tunnel(server, monkeypatch, proxy, login):
     assert server.asked == [(server.address, login and f"Basic {base64.b64encode(login.encode()).decode()}")]
 
 
+def test_an_https_proxy_without_tls_gets_no_password(server, monkeypatch):
+    monkeypatch.setenv("https_proxy", f"https://me:secret@{server.address}")
+    with pytest.raises(ContentError, match="does not speak TLS") as raised:
+        HttpWeb().json(f"https://{server.address}/")
+    assert (server.asked, "secret" in str(raised.value)) == ([], False)
+
+
+@pytest.mark.parametrize("through_proxy", [False, True])
+def test_a_redirect_is_sent_as_given(server, monkeypatch, through_proxy):
+    base, signed = f"http://{server.address}", "/a%2fb/../[c]?key=%7e%2b&x=100%"
+    if through_proxy:
+        monkeypatch.setenv("http_proxy", base)
+    HttpWeb().json(f"{base}/to/{base}{signed}")
+    assert server.asked[-1][0] == base * through_proxy + signed
+
+
 def test_a_proxy_of_another_protocol_gets_no_password(server, monkeypatch):
     monkeypatch.setenv("https_proxy", f"socks5://me:secret@{server.address}")
     with pytest.raises(ContentError, match="of its proxy is not valid"):

@@ -9,6 +9,7 @@ long that is, and keep the first URL's proxy.
 from __future__ import annotations
 
 import http.client
+import re
 import ssl
 import threading
 from base64 import b64encode
@@ -17,7 +18,7 @@ from urllib.parse import unquote, urlsplit
 from urllib.request import getproxies, proxy_bypass
 
 import urllib3
-from urllib3.exceptions import HTTPError, InsecureRequestWarning, LocationValueError
+from urllib3.exceptions import HTTPError, InsecureRequestWarning, LocationValueError, ProxyError
 
 from pyplay.content.errors import ContentError
 from pyplay.content.network.urls import checked_url, display_url, may_send_secrets, origin_of_url, resolve_link
@@ -98,7 +99,8 @@ class Transport:
 
     def _redirect_target(self, url: str, location: str) -> str:
         """Return the target of a redirect. Raises ContentError if it is not allowed."""
-        target = resolve_link(url, location)
+        # Browsers and ansible-galaxy accept spaces and raw bytes here. A header's text is its bytes as Latin-1.
+        target = resolve_link(url, re.sub("[ \x80-\xff]", lambda byte: f"%{ord(byte[0]):02X}", location.strip(" ")))
         if url.startswith("https:") and not target.startswith("https:"):
             raise ContentError.of(
                 "insecure-redirect", f"{display_url(url)} redirects from https to {display_url(target)}",
@@ -107,7 +109,25 @@ class Transport:
         return checked_url(target, https_only=self._https_only)
 
     def _send(self, url: str, headers: Mapping[str, str], body: bytes | None = None) -> BaseHTTPResponse:
-        response = self._manager(url).request(
+        proxy = proxy_for(url)
+        try:
+            return self._request(url, proxy, headers, body)
+        except ProxyError as error:
+            cause = cause_of(error)
+            has_no_tls = isinstance(cause, ssl.SSLError) and not isinstance(cause, ssl.SSLCertVerificationError)
+            if not (has_no_tls and proxy and proxy.startswith("https://") and url.startswith("https:")):
+                raise
+            if "@" in proxy:
+                message = f"the proxy {proxy.rpartition('@')[2]} does not speak TLS, so its password was not sent"
+                hint = "to send it unencrypted, write http:// in https_proxy"
+                raise ContentError.of("tls", message, help=hint) from None
+        # Many write https://HOST for a proxy without TLS. There is no password to protect, and the tunnel is encrypted.
+        return self._request(url, "http" + proxy.removeprefix("https"), headers, body)
+
+    def _request(self, url: str, proxy: str | None, headers: Mapping[str, str], body: bytes | None) -> BaseHTTPResponse:
+        manager = self._manager(url, proxy)
+        _send_as_given(manager.connection_from_url(url), url)
+        response = manager.request(
             "GET" if body is None else "POST",
             url,
             body=body,
@@ -123,7 +143,7 @@ class Transport:
             raise StatusError(response)
         return response
 
-    def _manager(self, url: str) -> urllib3.PoolManager:
+    def _manager(self, url: str, proxy: str | None) -> urllib3.PoolManager:
         """Return what connects to the server of `url`, or to its proxy."""
         # The context trusts the system's authorities, SSL_CERT_FILE and SSL_CERT_DIR. Threads cannot share one, since
         # urllib3 changes it for each connection.
@@ -134,7 +154,7 @@ class Transport:
         options: dict[str, Any] = {"ssl_context": context, "cert_reqs": "REQUIRED" if self._verify else "NONE"}
         if not self._verify:
             urllib3.disable_warnings(InsecureRequestWarning)  # the user has asked for it
-        if not (proxy := proxy_for(url)):
+        if not proxy:
             return urllib3.PoolManager(**options)
         scheme, _, rest = (proxy if "://" in proxy else f"http://{proxy}").partition("://")
         login, _, address = rest.rpartition("@")
@@ -142,12 +162,23 @@ class Transport:
         basic = b64encode(f"{user}:{password}".encode()).decode()
         headers = {"Proxy-Authorization": f"Basic {basic}"} if user and password else {}
         if url.startswith("https:") and scheme in ("http", "https"):
-            # Many write https_proxy=https://HOST for a proxy without TLS, and the standard library accepts that.
             address = address.partition("/")[0]
-            scheme, address = "http", address if address.rpartition(":")[2].isdecimal() else f"{address}:443"
+            address = address if address.rpartition(":")[2].isdecimal() else f"{address}:443"  # as urllib does
         return urllib3.ProxyManager(
             f"{scheme}://{address}", proxy_headers=headers, proxy_ssl_context=context, **options
         )
+
+
+def _send_as_given(pool: urllib3.HTTPConnectionPool, url: str) -> None:
+    """Make `pool` ask for exactly `url`. urllib3 would normalize its escapes, and so break a signature in it."""
+    base: Any = pool.ConnectionCls
+    path = "/" + url.split("/", 3)[3]
+
+    class Connection(base):
+        def request(self, method: str, target: str, *args: Any, **options: Any) -> None:
+            base.request(self, method, path if target.startswith("/") else url, *args, **options)
+
+    pool.ConnectionCls = Connection
 
 
 def proxy_for(url: str) -> str | None:

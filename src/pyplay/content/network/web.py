@@ -127,7 +127,7 @@ class HttpWeb:
             download.discard_resume_state()
             response = self._open(url, {}, self._archive_credentials)
         with response:
-            _check_encoding(response, url)
+            _check_encoding(response, url, "gzip", "x-gzip")  # some servers label a .tar.gz like that
             download.receive(response, timeout=self.timeout, clock=self._clock)
 
     def _open(self, url: str, headers: Mapping[str, str], credentials: Authorizer | None) -> BaseHTTPResponse:
@@ -182,8 +182,8 @@ def _parse_json(body: bytes, url: str) -> Any:
         ) from error
 
 
-def _check_encoding(response: BaseHTTPResponse, url: str) -> None:
+def _check_encoding(response: BaseHTTPResponse, url: str, *allowed: str) -> None:
     encoding = response.headers.get("Content-Encoding", "identity")
-    if encoding.lower() not in {"identity", ""}:
+    if encoding.lower() not in {"identity", "", *allowed}:
         message = f"{display_url(url)} was sent with the unexpected encoding {escape(encoding)[:100]}"
         raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
