@@ -80,7 +80,7 @@ def main() -> None:
         if not hosts.stdout or hosts.stdout.readline().strip() != "ready":
             raise SystemExit("the hosts did not start")
         if options.cluster:
-            from local_cluster import local_cluster  # noqa: PLC0415  # needs pyplay[cluster]
+            from local_cluster import local_cluster  # noqa: PLC0415  # needs the extra `cluster`
 
             cluster = stack.enter_context(local_cluster(options.dir / "cluster", workers=2))
             os.environ["PYPLAY_EXECUTOR"] = cluster.url

@@ -2,7 +2,7 @@
 
     python examples/local_cluster.py [--dir .demo/cluster] [--workers 2] [--broker rabbitmq]
 
-Prints the URL for `--executor`, and runs until Ctrl-C. It needs `pyplay[cluster]`, and `redis-server` or
+Prints the URL for `--executor`, and runs until Ctrl-C. It needs the extra `cluster`, and `redis-server` or
 `rabbitmq-server`. The certificates and the logs are in the directory.
 """
 

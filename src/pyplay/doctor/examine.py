@@ -15,6 +15,7 @@ from pyplay.diagnostics.model import AD_HOC, Origin
 from pyplay.doctor import differences
 from pyplay.doctor.findings import Findings
 from pyplay.doctor.plugins import PluginCheck
+from pyplay.doctor.portable import PortableCheck
 from pyplay.engine.render import comma_joined, flattened
 from pyplay.engine.strategy.registry import find_strategy
 from pyplay.graph.variables import templates_in
@@ -47,10 +48,10 @@ _ROUTE_CODES = ("connection-unknown", "unsupported-plugin")  # `PluginCheck` rep
 _ROUTE_VARIABLES = {"connection": "ansible_connection", "become": "ansible_become_method"}
 
 
-def examine(request: RunRequest, caller: Caller) -> Findings:
+def examine(request: RunRequest, caller: Caller, *, portable: bool = False) -> Findings:
     """Return the findings about the project of `request`. Raises AuthorError if its options or settings are invalid."""
     project, _ = open_quietly(request, caller)
-    return _Examination(project).run()
+    return _Examination(project).run(portable=portable)
 
 
 class _Examination(Reachable):
@@ -63,6 +64,7 @@ class _Examination(Reachable):
         self._checked: set[object] = set()  # template files and mappings of variables
         self._folders: dict[str, None] = {}  # where tasks look for templates
         self._devices: set[str] = set()
+        self._connections: dict[str, str] = {}  # those that variables choose, each with its first host
         project.send_warnings_to(self._findings.add_diagnostic)
 
     @contextmanager
@@ -74,7 +76,7 @@ class _Examination(Reachable):
                 if diagnostic.code not in but:
                     self._findings.add_diagnostic(diagnostic)
 
-    def run(self) -> Findings:
+    def run(self, *, portable: bool) -> Findings:
         project = self._project
         with self._noting_errors():
             project.load_plays()
@@ -92,6 +94,8 @@ class _Examination(Reachable):
         if not project.request.playbooks:
             self._findings.add("not_checked", "tasks and roles, since no playbook was named")
         self._findings.add("not_checked", differences.UNSEEN)
+        if portable:
+            PortableCheck(project, self._findings).run(self._connections)
         return self._findings
 
     def _settings(self) -> None:
@@ -158,6 +162,7 @@ class _Examination(Reachable):
             for kind, variable in _ROUTE_VARIABLES.items():
                 name = scope.get(variable)
                 self._plugins.named(kind, defaults[kind] if name is MISSING else name, f"host {host}")
+            self._connections.setdefault(str(scope.get("ansible_connection")), f"host {host}")
             for values in scope.inventory_vars:
                 self._variables(values)
 

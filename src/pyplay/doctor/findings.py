@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import re
-import shlex
-import sys
-from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
+from pyplay.diagnostics.libraries import library_command
 from pyplay.diagnostics.model import Severity
 from pyplay.source.paths import without_cwd
 from pyplay.startup.dataclass import dataclass
@@ -17,9 +15,10 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic, Origin
 
-Section = Literal["blocker", "if_reached", "difference", "setting", "warning", "not_checked"]
+Section = Literal["blocker", "unportable", "if_reached", "difference", "setting", "warning", "not_checked"]
 _TITLES: dict[Section, str] = {
     "blocker": "In the way",
+    "unportable": "ansible-core would refuse",
     "if_reached": "In the way only if a run gets there",
     "difference": "Differences from ansible-core that can change a host",
     "setting": "Settings without effect",
@@ -65,7 +64,7 @@ class Findings:
     @property
     def blockers(self) -> int:
         """How many findings stand in the way."""
-        return sum(finding.section == "blocker" for finding in self.places)
+        return sum(finding.section in ("blocker", "unportable") for finding in self.places)
 
     def as_text(self, *, verbose: bool) -> str:
         """Return the report. Unless `verbose`, a finding lists only its first places."""
@@ -98,13 +97,3 @@ class Findings:
             yield f"pyplay install {' '.join(collections)}"
         if self.libraries:
             yield library_command(*sorted(self.libraries))
-
-
-def library_command(*packages: str) -> str:
-    """Return the command that adds `packages` to the environment that pyplay runs in."""
-    if Path(sys.prefix, "pipx_metadata.json").exists():
-        return shlex.join(["pipx", "inject", "pyplay", *packages])
-    config = Path(sys.prefix, "pyvenv.cfg")
-    if config.is_file() and re.search(r"(?m)^uv =", config.read_text(errors="replace")):
-        return shlex.join(["uv", "pip", "install", "--python", sys.executable, *packages])
-    return shlex.join([sys.executable, "-m", "pip", "install", *packages])

@@ -52,6 +52,7 @@ class PlaybookLoader:
         self._tasks = self._roles.tasks
         self._plays = PlayParser(self._workspace, self._tasks, self._roles)
         self.tasks: dict[int, Task] = self._workspace.tasks
+        self.own_keywords = self._workspace.own_keywords
         self.rescues = self._workspace.rescues
         self.roles: dict[int, Role] = self._workspace.roles
         self.plays: dict[int, Play] = self._workspace.plays

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
 LIFECYCLE_VARIABLE = "pyplay_lifecycle"
 _DEPENDS_ON = "pyplay_depends_on"
+_OWN_KEYWORDS = frozenset({"depends_on", "id", "lifecycle", "moved"})  # each is also a variable, `pyplay_NAME`
 _NESTED_TYPES = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
 _SCALAR_TYPES = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
 KINDS = ("play", "block", "task", "handler", "role")
@@ -53,6 +54,8 @@ def read_keywords(
     values: dict[str, Any] = {}
     for key, value in raw.items():
         row = table.get(synonyms.get(key, key))
+        if row is not None and key in _OWN_KEYWORDS:
+            workspace.own_keywords.append((row.name, raw.key_origins.get(key)))
         if row is None or value is None:
             continue
         if row.takes in _NESTED_TYPES:

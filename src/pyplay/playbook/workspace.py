@@ -67,6 +67,7 @@ class Workspace:
         self.rescues: list[Task | Block] = []
         self.roles: dict[int, Role] = {}
         self.plays: dict[int, Play] = {}
+        self.own_keywords: list[tuple[str, Origin | None]] = []  # each use of a keyword that Ansible lacks
         self._ids = count(1)
         self._errors: list[Diagnostic] = []
         self._deferred_checks: list[Callable[[], None]] = []

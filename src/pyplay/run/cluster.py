@@ -9,6 +9,7 @@ from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
+from pyplay.diagnostics.libraries import library_command
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.engine.render import Renderer
 from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
@@ -41,7 +42,7 @@ def open_cluster(
     """Return the pool, and the zygote to start it with. `options` are those of any pool. Raises AuthorError."""
     if not (find_spec("celery") and find_spec("redis")):
         message = "a cluster needs the libraries celery and redis"
-        hint = "add 'celery[redis]' to pyplay's environment, as with: pipx inject pyplay 'celery[redis]'"
+        hint = f"run {library_command('celery[redis]>=5.7', 'redis>=6.1,!=8.0.*,!=8.1.*')}"
         raise OptionsError.of("executor", message, help=hint)
     from pyplay.executor.cluster.nodes import find_nodes  # noqa: PLC0415  # these need the libraries
     from pyplay.executor.cluster.pool import ClusterPool, relay_zygote  # noqa: PLC0415

@@ -12,6 +12,7 @@ from pyplay.cli import options as o
 
 
 @click.command(cls=o.Command)
+@o.option("--portable", is_flag=True, help="Also list what ansible-core would refuse, with its portable form.")
 @o.shared(o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
@@ -21,7 +22,7 @@ def command(**params: Any) -> int:
     from pyplay.doc.plugin_settings import unknown_settings  # noqa: PLC0415
     from pyplay.doctor.examine import examine  # noqa: PLC0415
 
-    findings = examine(o.request({**params, "verbose": 0}), o.caller(params))
+    findings = examine(o.request({**params, "verbose": 0}), o.caller(params), portable=params["portable"])
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
     config = settings.config_file
     for unknown in unknown_settings(partial(unknown_in_file, config), settings) if config else ():

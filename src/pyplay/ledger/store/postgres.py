@@ -1,4 +1,4 @@
-"""The shared ledger: tables in a PostgreSQL database. Needs the extra `pyplay[postgres]`."""
+"""The shared ledger: tables in a PostgreSQL database. Needs the extra `postgres`."""
 
 from __future__ import annotations
 

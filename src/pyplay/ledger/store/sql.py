@@ -10,6 +10,7 @@ from dataclasses import asdict
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.model import WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
@@ -290,6 +291,6 @@ def connect(location: str, workspace: str, key: LedgerKey) -> Ledger:
     try:
         from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an optional dependency
     except ImportError as error:
-        hint = "add 'psycopg[binary]' to pyplay's environment, as with: pipx inject pyplay 'psycopg[binary]'"
+        hint = f"run {library_command('psycopg[binary]')}"
         raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error
     return Ledger(Postgres(location), workspace, RowCodec(key))
