@@ -23,6 +23,7 @@ nav:
   - Tutorial: tutorial/index.md
   - Guides:
       - guides/coming-from-ansible.md
+      - guides/tools.md
       - guides/trouble.md
       - guides/explain.md
       - guides/console.md

@@ -170,3 +170,15 @@ def test_programs_that_want_the_inventory(project: CommandLine) -> None:
     assert json.loads(done.out)["_meta"]["hostvars"]["default"]["ansible_user"] == "packer"
     done = project.called("ansible-inventory", "--inventory=machines", "--host", "default")
     assert json.loads(done.out)["ansible_port"] == 1
+
+
+def test_ansible_doc_uses_full_names(pyplay) -> None:
+    listed = json.loads(pyplay.called("ansible-doc", "--json", "-l", "-t", "become").out)
+    assert {"ansible.builtin.sudo", "community.general.doas"} <= listed.keys()
+    assert json.loads(pyplay.called("ansible-doc", "--json", "-t", "become", *listed).out).keys() == listed.keys()
+
+
+def test_editors_find_the_options_of_built_in_modules(pyplay) -> None:
+    place = pyplay.called("ansible", "--version").out.split("module location = ")[1].splitlines()[0]
+    text = (pyplay.root / place / "modules/copy.py").read_text().split('"""')[1]
+    assert (json.loads(text)["module"], json.loads(text)["options"]["dest"]["required"]) == ("copy", True)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+from contextlib import suppress
 from typing import Any
 
 import click
@@ -12,6 +13,9 @@ from pyplay import VERSION
 from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
+from pyplay.source.state import state_directory
+
+_LINTER_ENVIRONMENT = {"ANSIBLE_DEVEL_WARNING": "false", "ANSIBLE_VERBOSE_TO_STDERR": "True"}
 
 
 def version_text() -> str:
@@ -36,12 +40,13 @@ def ansible_version_text(program: Program) -> str:
     from pyplay.config.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
 
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # load_settings takes a str
+    location = _editor_directory() if program.name == "ansible" else _package_directory()
     return "\n".join(
         [
             f"{program.name} [core {settings.compatible_version}]",
             f"  config file = {settings.config_file}",
             f"  configured module search path = {list(settings.library)}",
-            f"  ansible python module location = {_package_directory()}",
+            f"  ansible python module location = {location}",
             f"  ansible collection location = {':'.join(settings.collections_path)}",
             f"  executable location = {os.path.abspath(sys.argv[0])}",  # noqa: PTH100  # do not resolve symlinks
             f"  python version = {' '.join(sys.version.split())} ({sys.executable})",
@@ -65,10 +70,38 @@ def _package_directory() -> str:
     return os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120  # importing pathlib takes 3 ms
 
 
+def _editor_directory() -> str:
+    """Return the directory in which editors find the descriptions of the built-in modules. Create it if needed."""
+    from pathlib import Path  # noqa: PLC0415  # takes 3 ms to import
+
+    directory = Path(state_directory(os.environ), f"editor-{VERSION}")
+    with suppress(OSError):  # the version is wanted in a read-only home, too
+        if not directory.is_dir():
+            from pyplay.doc.editor_files import write_editor_files  # noqa: PLC0415  # once for each release
+
+            directory.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            write_editor_files(directory)
+    return str(directory)
+
+
+def _core_of_linter() -> str | None:
+    """If ansible-lint is asking for the version, return ansible-core's own `ansible` from further down the PATH.
+
+    ansible-lint stops unless that version is the one that it imports. It is known by the variables that it sets.
+    """
+    if not _LINTER_ENVIRONMENT.items() <= os.environ.items():
+        return None
+    programs = (os.path.realpath(f"{directory}/ansible") for directory in os.get_exec_path())
+    return next((path for path in programs if path.endswith("/ansible") and os.access(path, os.X_OK)), None)
+
+
 def _print_version(context: click.Context, parameter: click.Parameter, value: Any) -> None:
     del parameter
     if value and not context.resilient_parsing:
         program = context.find_object(Program) or Program()
+        if program.name == "ansible" and (core := _core_of_linter()):
+            del os.environ["ANSIBLE_VERBOSE_TO_STDERR"]  # in case that program leads back to pyplay
+            os.execv(core, [core, "--version"])  # noqa: S606  # no shell is needed
         click.echo(ansible_version_text(program) if program.is_ansible else version_text())
         context.exit()
 

@@ -20,6 +20,7 @@ from pyplay.playbook.schema import playbook_schema
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.report.names import ADDITIONAL_REPORTERS, STDOUT_REPORTERS
 from pyplay.shipping.search import builtin_directory
+from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -75,6 +76,19 @@ def builtin_entries(kind: str) -> Mapping[str, DocEntry]:
         return _plugin_entries(kind)
     functions = _functions(kind)
     return {name: function_entry(name, kind, functions[name]) for name in sorted(functions)}
+
+
+def full_name(kind: str, name: str) -> str:
+    """Return the name of a built-in with its collection, as ansible-doc lists it."""
+    if kind == "module":
+        return resolve_action(name)
+    if kind == "connection" and name in ENGINES:
+        return min(
+            (each for each in ENGINES[name].names if "." in each and not each.startswith(CORE_PREFIXES)), default=name
+        )
+    if (kind, name) == ("become", "doas"):
+        return "community.general.doas"
+    return name if kind == "keyword" or "." in name else BUILTIN_PREFIX + name
 
 
 def _functions(kind: str) -> Mapping[str, Any]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.content.plugin_refusals import unsupported_reason
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.doc.builtin import BUILTIN_KINDS, builtin_entries, builtin_names
+from pyplay.doc.builtin import BUILTIN_KINDS, builtin_entries, builtin_names, full_name
 from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_PREFIX, short_name
 
 if TYPE_CHECKING:
@@ -29,11 +29,13 @@ def list_files(files: DocFiles, kind: str, names: Collection[str]) -> dict[str, 
     }
 
 
-def list_entries(files: DocFiles, kind: str, names: Collection[str], entry_point: str) -> dict[str, DocEntry]:
+def list_entries(
+    files: DocFiles, kind: str, names: Collection[str], entry_point: str, *, full_names: bool = False
+) -> dict[str, DocEntry]:
     """Return the descriptions that `names` select: the built-in ones, and then those of `list_files`."""
     paths = list_files(files, kind, names)
     entries = {
-        name: entry
+        full_name(kind, name) if full_names else name: entry
         for name, entry in builtin_entries(kind).items()
         if name not in paths and (BUILTIN_COLLECTION in names or _is_chosen(name, names))
     }
@@ -42,7 +44,9 @@ def list_entries(files: DocFiles, kind: str, names: Collection[str], entry_point
     }
 
 
-def find_entries(files: DocFiles, kind: str, names: Collection[str], entry_point: str) -> Mapping[str, DocEntry]:
+def find_entries(
+    files: DocFiles, kind: str, names: Collection[str], entry_point: str, *, as_typed: bool = False
+) -> Mapping[str, DocEntry]:
     """Return the entries for `names`, in order. If `names` is empty, return all built-in entries.
 
     Raises OptionsError for an unknown name or entry point.
@@ -51,9 +55,14 @@ def find_entries(files: DocFiles, kind: str, names: Collection[str], entry_point
     if not names:
         return built_in
     paths = files.paths(kind)
+    short_names = {full_name(kind, name): name for name in built_in}
     entries: dict[str, DocEntry] = {}
     for typed_name in names:
-        name = typed_name if typed_name in paths else short_name(typed_name).removeprefix(POSIX_PREFIX)
+        name = (
+            typed_name
+            if typed_name in paths
+            else short_names.get(typed_name) or short_name(typed_name).removeprefix(POSIX_PREFIX)
+        )
         path = paths.get(name)
         if path is None and name not in built_in:
             if kind in ("filter", "test") and name in _jinja_names(kind):
@@ -63,7 +72,7 @@ def find_entries(files: DocFiles, kind: str, names: Collection[str], entry_point
         entry = built_in[name] if path is None else files.entry(kind, name, path, entry_point)
         if entry is None:
             raise OptionsError.of("no-doc", f"the {kind} '{name}' has no entry point '{entry_point}'")
-        entries[name] = entry
+        entries[typed_name if as_typed else name] = entry
     return entries
 
 

@@ -86,20 +86,20 @@ def _text(params: Mapping[str, Any]) -> str:
         for name in ("module_path", "roles_path")
     }
     doc_files, kind, names = files.DocFiles(settings, directory, **split), params["kind"], params["names"]
+    core_form = o.running_program().is_ansible
     if params["as_files"]:
         paths = lookup.list_files(doc_files, kind, names)
         return json.dumps(paths, indent=4, default=str) + "\n" if params["as_json"] else text.format_file_list(paths)
     if params["as_list"]:
-        listed = lookup.list_entries(doc_files, kind, names, params["entry_point"])
+        listed = lookup.list_entries(doc_files, kind, names, params["entry_point"], full_names=core_form)
         summaries = {name: entry.summary for name, entry in listed.items()}
         return json.dumps(summaries, indent=2) + "\n" if params["as_json"] else text.format_summary_list(listed)
     if params["snippet"] and kind not in SNIPPETS:
         raise OptionsError.of(
             "no-snippet", f"snippets are not available for -t {kind}", help=f"use -t {' or -t '.join(SNIPPETS)}"
         )
-    entries = lookup.find_entries(doc_files, kind, names, params["entry_point"])
+    entries = lookup.find_entries(doc_files, kind, names, params["entry_point"], as_typed=core_form)
     if params["snippet"] or not params["as_json"]:
         return "\n".join(map(text.snippet if params["snippet"] else text.format_entry, entries.values()))
-    core_form = o.running_program().is_ansible
     data = {name: entry.as_core_data() if core_form else entry.as_data() for name, entry in entries.items()}
     return json.dumps(data, indent=4 if core_form else 2, default=str) + "\n"

@@ -30,6 +30,8 @@ class TreeReporter(Reporter):
     def host_ended(self, event: HostEnd) -> None:
         """Store the host's result, replacing its previous one."""
         result = event.result
+        if result.skipped:  # testinfra takes a missing file to mean that its command did not run
+            return
         shown = clean(censor(result.result, private=result.private, looped=result.looped), action=event.action)
         self._last[result.host] = dump(shown)
 
