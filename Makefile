@@ -4,6 +4,8 @@ PYTHON ?= python3
 RIVALS_PYTHON ?= $(PYTHON)
 VENV ?= .venv
 BIN = $(VENV)/bin
+INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check -c constraints.txt
+TOOLS = .venvs/tools
 DEMO = .demo
 PYTEST = $(BIN)/python -m pytest
 # what ansible-core runs on, as the other side of the parity tests: Python 3.13 or newer
@@ -13,13 +15,13 @@ ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
 PURE_TESTS = $(addprefix tests/,diagnostics engine graph inventory config playbook source variables planning/model planning/file planning/render planning/snapshot test_layers.py)
 TIER = and not slow
-PLAIN = not lab and not parity $(TIER)
+PLAIN = not lab and not parity and not tools $(TIER)
 SHORT = $(PLAIN) and not long
 PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-short test-long test-parity test-modules test-collections test-hosts test-all lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-short test-long test-parity test-modules test-collections test-hosts test-tools test-all constraints lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -69,9 +71,18 @@ test-collections: $(VENV)/.installed-dev
 test-hosts: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -m 'lab $(TIER)'
 
+test-tools: $(VENV)/.installed-dev $(TOOLS)/.installed
+	PYPLAY_TOOLS="$(CURDIR)/$(TOOLS)/bin" $(PYTEST) -q tests/tools
+
+# Pins what is not pinned yet. UPGRADE=--upgrade moves all pins to the newest releases. It needs uv.
+LOCK = uv pip compile --quiet --universal --python-version 3.11 --no-annotate --custom-compile-command 'make constraints' $(UPGRADE)
+constraints:
+	$(LOCK) --all-extras pyproject.toml -o constraints.txt
+	printf '%s\n' ansible-lint molecule pytest-testinfra | $(LOCK) - -o tests/tools/requirements.txt
+
 # Also the slow tests, and every comparison with ansible-core.
 test-all: $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" $(MAKE) lint test-long test-parity test-hosts TIER=
+	PYPLAY_ORACLE="$(ORACLE_BIN)" $(MAKE) lint test-long test-parity test-hosts test-tools TIER=
 
 coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage erase
@@ -113,24 +124,29 @@ $(VENV)/.created:
 	$(PYTHON) -m venv $(VENV)
 	touch $@
 
-$(VENV)/.installed: $(VENV)/.created pyproject.toml
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e .
+$(VENV)/.installed: $(VENV)/.created pyproject.toml constraints.txt
+	$(INSTALL) -e .
 	touch $@
 
-$(VENV)/.installed-dev: $(VENV)/.created pyproject.toml
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[dev]'
+$(VENV)/.installed-dev: $(VENV)/.created pyproject.toml constraints.txt
+	$(INSTALL) -e '.[dev]'
 	touch $@ $(VENV)/.installed
 
 $(VENV)/.installed-cluster: $(VENV)/.installed
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[cluster]'
+	$(INSTALL) -e '.[cluster]'
 	touch $@
 
 $(VENV)/.installed-docs: $(VENV)/.installed
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[docs]'
+	$(INSTALL) -e '.[docs]'
 	touch $@
 
 $(VENV)/.installed-bench: $(VENV)/.installed
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[bench]'
+	$(INSTALL) -e '.[bench]'
+	touch $@
+
+$(TOOLS)/.installed: tests/tools/requirements.txt
+	$(PYTHON) -m venv $(TOOLS)
+	$(TOOLS)/bin/python -m pip install --quiet --disable-pip-version-check -r $<
 	touch $@
 
 # With cryptography 51, ansible-core prints a deprecation warning at every start. Its network collections log in with paramiko.

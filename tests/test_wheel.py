@@ -32,7 +32,7 @@ def test_an_installed_wheel_runs_a_playbook(tmp_path: Path) -> None:
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("PYTHON", "ANSIBLE_", "PYPLAY_"))}
     environment |= {"HOME": str(tmp_path), "ANSIBLE_NOCOLOR": "1"}
     install = [str(tmp_path / "env/bin/python"), "-m", "pip", "--quiet", "--disable-pip-version-check", "install"]
-    subprocess.run([*install, str(wheel)], check=True, timeout=300, env=environment)
+    subprocess.run([*install, "-c", ROOT / "constraints.txt", wheel], check=True, timeout=300, env=environment)
     (tmp_path / "site.yml").write_text(PLAY)
     run = subprocess.run(
         [str(tmp_path / "env/bin/pyplay"), "site.yml"],

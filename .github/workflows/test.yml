@@ -55,6 +55,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.13"
       - run: make test-parity
+      - run: make test-tools
       - run: make docs
