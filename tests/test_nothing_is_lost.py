@@ -224,7 +224,7 @@ PLACES = [
           "executor/cluster/sessions.py executor/cluster/files.py executor/cluster/session.py"),
     Place("the working files of ssh, workers and playsets, and cached bytecode", SCRATCH,
           "connection/openssh/askpass.py connection/openssh/log.py connection/openssh/transport.py variables/log.py "
-          "executor/send_inputs.py playset/sync/commands.py playset/project.py shipping/bytecode_cache.py"),
+          "executor/send_inputs.py playset/sync/commands.py playset/project.py shipping/bytecode_cache.py doc/editor_files.py"),
 ]  # fmt: skip
 
 

@@ -25,6 +25,7 @@ from pyplay.playbook.builtin import resolve_action
 from pyplay.playbook.model import LoopControl, Play, Task, TaskKind
 from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.search import ModuleSearch
+from pyplay.source.blocking import refuse_ahead
 from pyplay.source.reads import who_may_set
 from pyplay.source.text import Trusted
 from pyplay.source.yaml import load_text
@@ -33,7 +34,6 @@ from pyplay.tasks.evaluate import Evaluator, GuardedLookups
 from pyplay.tasks.hosts.access import start_runner
 from pyplay.tasks.hosts.connections import Connections
 from pyplay.tasks.hosts.open_calls import OpenCalls
-from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.lookahead.items import LoopGate
 from pyplay.tasks.remote import TaskRemote
 from pyplay.tasks.task_run import TaskRun

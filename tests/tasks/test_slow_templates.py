@@ -14,10 +14,10 @@ from pyplay.config.settings import Settings
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.diagnostics.model import Origin
 from pyplay.planning.snapshot.replay_keys import ReplayKey
-from pyplay.source.blocking import must_not_block, require_thread, without_blocking
+from pyplay.source.blocking import NotAhead, must_not_block, refuse_ahead, require_thread, without_blocking
 from pyplay.source.text import Trusted
 from pyplay.tasks.evaluate import Evaluator, seconds_on_loop
-from pyplay.tasks.lookahead.guard import NotAhead, refuse_ahead, running_ahead
+from pyplay.tasks.lookahead.guard import running_ahead
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.regex import regex_search
 from pyplay.templating.scope import MapScope

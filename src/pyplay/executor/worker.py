@@ -37,12 +37,13 @@ from pyplay.executor.wire import (
     RunRound,
     Stopped,
 )
+from pyplay.source.blocking import NotAhead
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import ForkSafeLock
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.evaluate import Evaluator
 from pyplay.tasks.hosts.access import HostAccess
-from pyplay.tasks.lookahead.guard import NotAhead, run_without_suspending, running_ahead
+from pyplay.tasks.lookahead.guard import run_without_suspending, running_ahead
 from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
 from pyplay.tasks.remote import TaskPlugins, TaskRemote
 

@@ -21,8 +21,8 @@ from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
 from pyplay.source import inputs as outside
 from pyplay.source import limits
+from pyplay.source.blocking import refuse_ahead
 from pyplay.tasks.evaluate import GuardedLookups
-from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.task_run import RunMode
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import ValueCodec

@@ -26,7 +26,7 @@ from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.quota import cost_of
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import add_deprecators, limit_facts
-from pyplay.source.blocking import without_blocking
+from pyplay.source.blocking import refuse_ahead, without_blocking
 from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
 from pyplay.source.shapes import is_map
 from pyplay.source.text import may_be_evaluated, origin_of
@@ -37,7 +37,6 @@ from pyplay.tasks.hosts import option_sources
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
 from pyplay.tasks.keywords import environment_of
-from pyplay.tasks.lookahead.guard import refuse_ahead
 
 with late_modules(
     "pyplay.connection.shells",

@@ -36,9 +36,10 @@ from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
+from pyplay.source.blocking import refuse_ahead
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.item_run import HaltError, ItemOutcome
-from pyplay.tasks.lookahead.guard import is_ahead, refuse_ahead
+from pyplay.tasks.lookahead.guard import is_ahead
 from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, RunAction, RunAttempts, SendCall
 from pyplay.tasks.predictions import LACKS
 from pyplay.variables.versions import ABSENT, VERSIONS

@@ -17,10 +17,10 @@ from pyplay.planning.record.claiming import machine_behind
 from pyplay.planning.record.protection import RULE, Protections
 from pyplay.planning.record.recording import check_unprotected
 from pyplay.source import inputs
+from pyplay.source.blocking import refuse_ahead
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.keywords import flag
-from pyplay.tasks.lookahead.guard import refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -63,7 +63,7 @@ from pyplay.planning.record.examine import find_unchanged
 from pyplay.planning.record.recording import contacts_host, replay_key_name, uses_result
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import BlockingLookup, without_blocking
+from pyplay.source.blocking import BlockingLookup, refuse_ahead, without_blocking
 from pyplay.source.shapes import Result, is_map
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
@@ -71,7 +71,6 @@ from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
 from pyplay.tasks.item_run import INCLUDES, ItemOutcome
 from pyplay.tasks.keywords import lenient_flag, notifications_of
-from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.documents import update
 from pyplay.ledger.machines import recording_batch
 from pyplay.planning.record.examine import Finding, Terms, examine
+from pyplay.source.blocking import refuse_ahead
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.tasks.task_run import NO_GATE
 
 if TYPE_CHECKING:

@@ -16,9 +16,9 @@ from pyplay.ledger.resources.entries import BadEntryError, resources_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.planning.record.protocol import CANDIDATES, CERTAIN, IDS
+from pyplay.source.blocking import refuse_ahead
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.lookahead.guard import refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Mapping, Sequence

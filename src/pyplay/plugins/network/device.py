@@ -23,11 +23,11 @@ from pyplay.plugins.network.probing import OUTSIDE_SESSION, READERS, Probe, writ
 from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.sanitizer import add_deprecators
+from pyplay.source.blocking import refuse_ahead
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.finished_items import RepeatedWork
 from pyplay.tasks.keywords import flag
-from pyplay.tasks.lookahead.guard import refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.collection_homes import home_hint
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.libraries import library_command
 from pyplay.plugins.network.link import Link
 from pyplay.plugins.network.loading import DevicePlugins
 from pyplay.plugins.network.modules import is_for_devices
@@ -74,7 +75,9 @@ class Devices:
         file = self._require("connection", f"ansible.netcommon.{kind}", route.host)
         if kind == "netconf" and find_spec("ncclient") is None:
             message = f"{route.host}: the connection netconf needs ncclient, which pyplay's Python lacks"
-            raise OptionsError.of("missing-library", message, help="in pyplay's checkout, install '.[network]'")
+            raise OptionsError.of(
+                "missing-library", message, help=f"run {library_command('ncclient', 'jxmlease', 'xmltodict')}"
+            )
         connection = self.plugins.documented(file)
         values = read(connection)
         platform = values.get("network_os") or values.get("platform_type")

@@ -31,9 +31,8 @@ from pyplay.plugins.tasks.connection import connection_keywords, with_connection
 from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.source import inputs
-from pyplay.source.blocking import require_thread
+from pyplay.source.blocking import refuse_ahead, require_thread
 from pyplay.startup.fork_safety import cached_property
-from pyplay.tasks.lookahead.guard import refuse_ahead
 from pyplay.variables.trust import resolve_tracking_data
 
 if TYPE_CHECKING:

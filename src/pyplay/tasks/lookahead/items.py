@@ -25,9 +25,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import TASK_FIELDS
+from pyplay.source.blocking import NotAhead
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.item_run import ItemOutcome, LoopState
-from pyplay.tasks.lookahead.guard import NotAhead, is_ahead, with_guarded_names
+from pyplay.tasks.lookahead.guard import is_ahead, with_guarded_names
 from pyplay.tasks.lookahead.pipelines import CallPosition, Pipeline
 from pyplay.tasks.loops import has_loop
 from pyplay.tasks.projections import reads_own_result

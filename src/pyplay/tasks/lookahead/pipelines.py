@@ -17,9 +17,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.blocking import NotAhead
 from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.gate import Gate
-from pyplay.tasks.lookahead.guard import NotAhead, file_stamp, is_ahead, set_ahead
+from pyplay.tasks.lookahead.guard import file_stamp, is_ahead, set_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
