@@ -82,6 +82,8 @@ def restore(stored: Configuration, compared: Container[str]) -> Restored:
     directory = str(Path.cwd())
     present = load_settings(os.environ, directory)
     values = {row.name: stored.values[row.name] for row in SETTINGS if row.name in stored.values}
+    if values.get("max_host_data") is None:  # how 0.3.0 stored the default
+        values.pop("max_host_data", None)
     for name in _SECRET_FILES:
         if values.get(name) and not Path(values[name]).exists():
             del values[name]
