@@ -10,6 +10,7 @@ import json
 import pickle
 from contextlib import closing
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, cast
 
@@ -27,12 +28,14 @@ from pyplay.planning.model.removals import Orphans, RemovalAnswer, Status
 from pyplay.planning.model.replacements import Replacement
 from pyplay.planning.model.reports import reports_of
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
+from pyplay.planning.record.git import Git
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.protection import check_removals, check_tasks
 from pyplay.planning.remove.aliases import keep_shared
+from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.dispositions import PlannedResources, decide
 from pyplay.planning.remove.ordering import in_reverse
-from pyplay.planning.remove.orphans import PlanCoverage, ScopeView
+from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall, _arguments_for
 from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements
@@ -40,11 +43,12 @@ from pyplay.planning.remove.runs import RunUndo
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.pictures import orphans_of
+from pyplay.run.request import RunRequest
+from pyplay.source.read_log import ReadLog
 from pyplay.variables.store import Store
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
-    from pathlib import Path
 
     from pyplay.ledger.store.sql import Ledger
 
@@ -120,9 +124,17 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
         loader=SimpleNamespace(tasks={}, plays={}, roles={}),  # the recorded tasks were deleted
         inventory=SimpleNamespace(parsed={}, vars_files=[]),
         options=SimpleNamespace(limit=None),
+        request=RunRequest(),
+        store=Store(),
+        reads=ReadLog(),
     )
     remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, covers=bool, is_limited=False))
-    view = ScopeView(PlanCoverage(remover, plan, "s", Trace(Store())), "h", ["h"], entries.values())
+    view = ScopeView(
+        PlanCoverage(remover, plan, "s", Trace(remover.project), Git(Path("/"), Path("/"))),
+        "h",
+        ["h"],
+        entries.values(),
+    )
     removals = decide(entries.values(), view.ends, view.wanted, rules, with_data=False)
     keep_shared(removals, ["h", "alias"], ledger.entries, plan)
     in_reverse(removals, [("a", "b"), ("b", "a")])

@@ -300,7 +300,7 @@ class History(RuleBasedStateMachine):
     @rule(stack=STACKS)
     def destroy(self, stack):
         done, changed = self.run(stack, "destroy", stack, "--auto-approve")
-        assert done.code == 0
+        assert done.code == 0 or ("has no record of the stack" in done.err and not self.claims[stack])
         self.check_wanted_is_kept(changed, self.of_other_stack(stack)[0])
         self.check_summary(done, changed)
         self.check_nothing_is_left(stack, set())

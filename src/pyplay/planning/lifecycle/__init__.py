@@ -1,1 +1,5 @@
-"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies. Start reading at the module `item`."""
+"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies. Start reading at the module `item`.
+
+From a task's rules, and from what the ledger records, these modules decide whether an item is checked, ignored in
+part, replaced or refused. The rules are stored with the claim, so `prevent_destroy` holds after its task is deleted.
+"""

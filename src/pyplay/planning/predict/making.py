@@ -21,7 +21,7 @@ from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.read_only_tasks import declaration_warnings
-from pyplay.planning.record.git import Git
+from pyplay.planning.record.git import git_of
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
@@ -116,7 +116,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         stack, owner = stack_of(project), project_of(project)
         check_stack(project, ledger, stack, owner)
         settle_intents(project, ledger)
-        serial, checkout = ledger.serial(), Git(project).checkout()
+        serial, checkout = ledger.serial(), git_of(project).checkout()
         tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
         requested = requests.requested_keys(ledger, stack, request.replace) if request.replace else {}
         tracker.ledger_view.to_replace.update(*requested.values())

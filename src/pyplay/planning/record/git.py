@@ -20,15 +20,19 @@ if TYPE_CHECKING:
 _SET_FOR_HOOKS = ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")  # they may name another repository
 
 
-class Git:
-    """The repository that holds the playbooks of `project`, if there is one."""
+def git_of(project: Project) -> Git:
+    """Return the repository that holds the playbooks of `project`."""
+    root, playbooks = root_of(project.settings, project.request), project.request.playbooks
+    directory = Path(playbooks[0]).absolute().parent if playbooks else root
+    is_snapshot = ".pyplay" in directory.parts  # a playset runs each revision from another one, below the root
+    return Git(directory, directory if is_snapshot else root)
 
-    def __init__(self, project: Project) -> None:
-        self._root = root_of(project.settings, project.request)
-        playbooks = project.request.playbooks
-        self._directory = Path(playbooks[0]).absolute().parent if playbooks else self._root
-        if ".pyplay" in self._directory.parts:  # a playset runs each revision from another snapshot below the root
-            self._root = self._directory
+
+class Git:
+    """The repository around `directory`, if there is one. Paths are relative to `root`."""
+
+    def __init__(self, directory: Path, root: Path) -> None:
+        self._directory, self._root = directory, root
         self._exists = any(os.path.lexists(place / ".git") for place in (self._directory, *self._directory.parents))
         self._answers: dict[tuple[str, ...], str | None] = {}
 

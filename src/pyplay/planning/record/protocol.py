@@ -58,17 +58,17 @@ def take_marks(result: Result) -> dict[str, str]:
 
 
 def observing_call(
-    ids: Iterable[ResourceId], wishes: Mapping[ResourceId, Mapping[str, Any]] | None = None
+    ids: Iterable[ResourceId], read_options: Mapping[ResourceId, Mapping[str, Any]] | None = None
 ) -> tuple[str, dict[str, Any]]:
     """Return the module name and arguments of a call that reads the state of the resources `ids`.
 
     The call must be sent with resource reporting turned on. The host then reports a `READ` for each resource that it
     can observe, with the current attributes in `after`.
 
-    A path's `wishes` may have `content: False`, which saves reading the file, and the `inventory` of a directory. The
-    host then reports in `contents` what was added to it.
+    A path's `read_options` may have `content: False`, which saves reading the file, and the `inventory` of a directory.
+    The host then reports in `contents` what was added to it.
     """
-    return "ansible.builtin.ping", {OBSERVE: [[*key, wishes[key] if wishes else {}] for key in ids]}
+    return "ansible.builtin.ping", {OBSERVE: [[*key, read_options[key] if read_options else {}] for key in ids]}
 
 
 @dataclass(frozen=True, slots=True)

@@ -127,7 +127,10 @@ class Renewals:
 
         tasks = store(TASKS, sorted(set(map(task_digest, self._project.loader.tasks.values()))))
         common = {"run": self._run, "checkout": self._checkout._replace(root=""), "tasks": tasks}
-        stored = cache(lambda sources: store(READS, self._body(*sources)))
+
+        @cache
+        def stored(reads: tuple[frozenset[TaskReads], frozenset[Read]]) -> str:
+            return store(READS, self._body(*reads))
 
         @cache
         def extended(older: str, newer: str) -> str:

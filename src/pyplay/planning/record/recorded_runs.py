@@ -15,7 +15,7 @@ from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.projects import record_project
 from pyplay.ledger.store.sql import Ledger
 from pyplay.planning.modes import plain_mode
-from pyplay.planning.record.git import Git
+from pyplay.planning.record.git import git_of
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.last_wanted import ClaimId, WantingRun, wanted_document
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
@@ -72,7 +72,7 @@ class Recording:
         self._document = new_run(stack, operation, project.run_id, **origin | ({"project": owner} if owner else {}))
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
         self.planned_serial = basis.serial if basis else 0
-        self._checkout = basis.checkout if basis and basis.checkout else Git(project).checkout()
+        self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
         self.recorder = LedgerRecorder(
             LedgerView(ledger, stack, records=True, run=self.run, sources=sources_digest(self._sources)),
             ledger,

@@ -82,14 +82,17 @@ class _LoggedTask(ReadLog):
                 LOG.set(outer)
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
-        value: Any = super().evaluate(part, function, *args)
+        value = super().evaluate(part, function, *args)
+        self._note_value(part, value)
+        return value
+
+    def _note_value(self, part: Part, value: Any) -> None:
         if part[0] == "when" and not value.holds:
             self._false_conditions.add(part)
         elif part[0] == "option" and is_list(value):
             self._lists.add(part)
         elif part[0] == "loop" and self._task.loop_control and self._task.loop_control.label is not None:
             self._item_keys = frozenset(loop_key(item) for item in value if not isinstance(item, Placeholder))
-        return value
 
     def _with_reads(self, result: TaskResult) -> TaskResult:
         reads = self._summary(result)

@@ -10,7 +10,8 @@ A prune goes through these modules in order:
 1. `trace` collects which tasks the plan has evaluated on each host, and what they have read.
 2. `vanished` compares those reads with a claim's record.
 3. `doubts` says which reads are no evidence, and `open_tasks` follows that through variables, groups and includes.
-4. `orphans` finds the open tasks that may be a claim's own, and `evidence` decides whether the claim has ended.
+4. `suspects` finds the open tasks that may be a claim's own, and `coverage` whether its task exists and was evaluated.
+5. `orphans` puts that together for each claim, and `evidence` decides whether it has ended.
 
 All commands then share the rest. `dispositions` decides whether a resource is removed, restored, forgotten or kept,
 `order` sorts the removals, and `remover` tries them on the hosts and carries them out.

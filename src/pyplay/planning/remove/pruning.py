@@ -14,14 +14,16 @@ from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.record.git import git_of
 from pyplay.planning.record.last_wanted import ClaimId, LastWanted
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
+from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.dispositions import decide, describe
 from pyplay.planning.remove.memberships import is_still_revoked, with_revocations
 from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
 from pyplay.planning.remove.order import needs_of
-from pyplay.planning.remove.orphans import PlanCoverage, ScopeView
+from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.remove.selection import removal_command
 from pyplay.planning.remove.stack_notes import stack_notes
@@ -117,7 +119,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ()), []
     removals, unproven, undecided = list[Removal](), list[Removal](), set[str]()
     unwanted: list[ClaimId] = []
-    coverage, users = PlanCoverage(remover, plan, basis.stack, trace), _hosts_acting_in_scopes(plan)
+    coverage, users = PlanCoverage(remover, plan, basis.stack, trace, git_of(project)), _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries, decided = ledger.entries(scope).values(), list[Removal]()
         view = ScopeView(coverage, scope, users.get(scope, ()), entries)
@@ -128,7 +130,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
             (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
         )
         for kept in _unproven(view, entries) if prunes else ():
-            if (name := view.undecided_task(kept.entry, kept.claim)) is None:
+            if (name := view.suspects.undecided_task(kept.entry, kept.claim)) is None:
                 unproven.append(_with_command(project, kept))
             else:  # the apply may well change it, so the plan must not call it an orphan that is kept
                 undecided.add(name)

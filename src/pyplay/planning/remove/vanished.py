@@ -60,7 +60,11 @@ class Comparison:
         reads = set(project_reads(project)).union(
             *project.reads.parts.values(), *(each.reads.all | each.vars_files for each in trace.evaluations)
         )
-        self._reads = {read: portable(read, project, self._root) for read in reads}
+        self._reads = defaultdict[tuple[str, str], dict[Read, Read]](dict)  # each with its portable form, by name
+        for read in reads:
+            now = portable(read, project, self._root)
+            self._reads[now.kind, now.name][read] = now
+        self._required = [name for name in self._reads if name[0] in _MUST_EXIST]
         self._state = {read: doubt for read in reads if (doubt := self._state_doubt(read))}
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
         self._extra_files = {portable(read, project, self._root).name for read in options}
@@ -70,8 +74,11 @@ class Comparison:
         commit = record.checkout.commit if record else ""
         then = defaultdict[tuple[str, str], set[str]](set)
         for kind, name, source in record.reads if record else ():
-            then[kind, name].add(source)
-        doubts = {read: doubt for read, now in self._reads.items() if (doubt := self._doubt(now, then, commit))}
+            # Without this shortcut, the `host_vars` file of each host would be compared with those of all others.
+            if kind != read_log.VARIABLE or not self._exists(source):
+                then[kind, name].add(source)
+        compared = (pair for name in {*then, *self._required} for pair in self._reads[name].items())
+        doubts = {read: doubt for read, now in compared if (doubt := self._doubt(now, then, commit))}
         inventory = missing_sources(
             self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
         )
@@ -117,7 +124,10 @@ class Comparison:
             return "" if exists else f"{now.name} is missing"
         if now.kind == read_log.VARS_FILE and not now.source:
             return _MUST_EXIST[now.kind].format(now.name)
-        return "" if os.path.exists(Path(self._root, path)) else f"the file {path} is missing"  # noqa: PTH110  # never raises
+        return "" if self._exists(path) else f"the file {path} is missing"
+
+    def _exists(self, path: str) -> bool:
+        return os.path.exists(Path(self._root, path))  # noqa: PTH110  # this never raises
 
     def _state_doubt(self, read: Read) -> str:
         """Return a phrase if `read` is of files that are not known to be configuration."""

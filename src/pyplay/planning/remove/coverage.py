@@ -1,0 +1,135 @@
+"""What a whole plan knows about the task of a claim: whether it exists, was evaluated, and had all its inputs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.planning.model.steps import HostPlan, Plan, Step
+from pyplay.planning.record.last_wanted import LastWanted
+from pyplay.planning.record.read_records import ReadRecord, ReadRecords, task_digest
+from pyplay.planning.remove.evidence import Evidence
+from pyplay.planning.remove.trace import entered_by
+from pyplay.planning.remove.vanished import Comparison, Shortfall
+from pyplay.playbook.addresses import SEPARATOR, stable_address
+from pyplay.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.startup.fork_safety import cached_property
+
+if TYPE_CHECKING:
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.planning.record.git import Git
+    from pyplay.planning.remove.open_tasks import Loaded, OpenTasks
+    from pyplay.planning.remove.remover import Remover
+    from pyplay.planning.remove.trace import Trace
+
+
+class PlanCoverage:
+    """What a complete `plan` of `stack` has evaluated, as `trace` records it, and what it has not."""
+
+    def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace, git: Git) -> None:
+        self.plan, self.stack, self.covers, self._remover, self._trace = plan, stack, remover.covers, remover, trace
+        self.records, self._git = ReadRecords(remover.ledger), git
+        self._shortfalls: dict[tuple[ReadRecord | None, str], Shortfall] = {}
+        self._open_tasks: dict[Shortfall, OpenTasks] = {}
+        self._digests: dict[str, str] = {}  # of the tasks, by address
+        self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
+        self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
+
+    @cached_property
+    def loaded(self) -> Loaded:
+        """The tasks that the plan has loaded."""
+        from pyplay.planning.remove.open_tasks import Loaded  # noqa: PLC0415  # only if there may be orphans
+
+        return Loaded(self._remover.project)
+
+    @cached_property
+    def replacing(self) -> set[str]:
+        """The addresses of the tasks that replace their resources.
+
+        The old resource is removed even if another task uses it, because that task runs before the removal.
+        """
+        return {stable_address(task.address) for task in self.loaded.tasks if asks_for_replacement(task)}
+
+    @cached_property
+    def _comparison(self) -> Comparison:
+        return Comparison(self._remover.project, self._remover.ledger, self._trace, self._git)
+
+    def open_tasks(self, record: ReadRecord | None = None, sources: str = "") -> OpenTasks:
+        """Return the tasks that are open as far as a claim with this `record` and `Claim.sources` is concerned."""
+        from pyplay.planning.remove.open_tasks import OpenTasks  # noqa: PLC0415  # only if there may be orphans
+
+        remover = self._remover
+        if (record, sources) not in self._shortfalls:
+            self._shortfalls[record, sources] = self._comparison.shortfall(record, sources)
+        if (shortfall := self._shortfalls[record, sources]) not in self._open_tasks:
+            limit = "--limit leaves out some hosts" if remover.is_limited else ""
+            self._open_tasks[shortfall] = OpenTasks(
+                remover.project, self.plan, self._trace, self.loaded, shortfall=shortfall, limit=limit
+            )
+        return self._open_tasks[shortfall]
+
+    def existed(self, address: str, record: ReadRecord) -> bool:
+        """Whether the run of `record` had the task that is now at `address`."""
+        if address not in self._digests:  # `OpenTasks` may have loaded more
+            tasks = (task for task in self._remover.project.loader.tasks.values() if task.address not in self._digests)
+            self._digests |= {task.address: task_digest(task) for task in tasks}
+        return self._digests.setdefault(address, "") in record.tasks
+
+    @cached_property
+    def _last_wanted(self) -> LastWanted:
+        return LastWanted(self._remover.ledger, self.stack)
+
+    def newer_checkout(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return a phrase if a checkout that is ahead of this one has renewed or wanted `claim`, and otherwise ""."""
+        record, wanted = self.records.of(entry, claim), self._last_wanted.of(claim.host, claim.order)
+        renewed = [(record.run, record.checkout)] if record else []
+        for run, checkout in (*renewed, (wanted.name, wanted.checkout)):
+            if lacking := self._git.lacks(checkout):
+                return f"run {run} wanted it with {lacking}, which this checkout lacks"
+        return ""
+
+    @cached_property
+    def _empty_role(self) -> str:
+        """A phrase if a role looks like a git submodule that is not checked out. This needs no record."""
+        empty = (role for role in self.loaded.roles if not any(Path(role.path).glob("[!.]*")))
+        return next((f"the directory of the role {role.name} is empty" for role in empty), "")
+
+    def steps_by_address(self, host: str) -> dict[str, list[Step]]:
+        """Return the steps of `host`, by the address of their task."""
+        if host not in self._steps:
+            self._steps[host] = {}
+            for step in self.plan.hosts.get(host, HostPlan()).steps:
+                self._steps[host].setdefault(step.address, []).append(step)
+        return self._steps[host]
+
+    def reached(self, host: str) -> tuple[set[str], set[str]]:
+        """Return the stable addresses of the tasks that `host` has evaluated, and all addresses that it has entered."""
+        if host not in self._reached:
+            addresses = self._trace.by_host.get(host, {})
+            self._reached[host] = set(map(stable_address, addresses)), entered_by(addresses)
+        return self._reached[host]
+
+    @cached_property
+    def _evaluated_once(self) -> set[str]:
+        return {stable_address(each.task.address) for each in self._trace.evaluations if each.task.run_once}
+
+    def evidence(self, entry: LedgerEntry, claim: Claim, gap: str) -> Evidence:
+        """Return what the plan knows about the task of `claim`. `gap` becomes `Evidence.gap`."""
+        (evaluated, entered), address = self.reached(claim.host), stable_address(claim.address)
+        include = self.loaded.include_of(claim.address)
+        if include is not None and include[1] not in entered:
+            address = include[0]
+            while address not in evaluated and (outer := self.loaded.include_of(address)):
+                address = outer[0]
+        plays = self.plan.hosts.get(claim.host, HostPlan()).plays
+        record, task_exists = self.records.of(entry, claim), address in self.loaded.addresses
+        if not task_exists and not gap:
+            gap = self.open_tasks(record, claim.sources).missing_tasks or self._empty_role
+        return Evidence(
+            gap=gap,
+            task_exists=task_exists,
+            has_record=record is not None,
+            is_in_play=any(address.startswith(play + SEPARATOR) for play in plays),
+            is_evaluated=address in evaluated or address in self._evaluated_once,
+            has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a gap
+        )
