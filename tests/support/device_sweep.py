@@ -1,9 +1,10 @@
 """Plan the documented examples of one network collection against a recording stand-in.
 
-usage: device_sweep.py DIRECTORY CONNECTION NETWORK_OS EVERY
+usage: device_sweep.py DIRECTORY CONNECTION NETWORK_OS EVERY [PATTERN]
 
-It takes every EVERY-th module, and writes `report.json` into DIRECTORY. The examples name outside addresses, so it
-refuses to run unless loopback is the only interface. `tests/plugins/network/test_sweep.py` starts it that way.
+It takes every EVERY-th module that matches PATTERN, and writes `report.json` into DIRECTORY.
+The examples name outside addresses, so it refuses to run unless loopback is the only interface.
+`tests/plugins/network/test_sweep.py` starts it that way.
 PYPLAY_ORACLE_LIBRARIES may name a directory with ncclient, jxmlease and xmltodict, if ansible-core lacks them.
 """
 
@@ -94,12 +95,15 @@ def pinned(args, port):
 
 def plan(project, tasks):
     """Return the planned step of each of `tasks`, by its name."""
-    done = project.run(tasks, sys.executable, "-m", "pyplay", "plan", "--json")
+    # An example's password may be part of a module's name, and would be masked there. None is Greek.
+    by_label = {"".join(chr(0x3B1 + int(digit)) for digit in str(number)): task for number, task in enumerate(tasks)}
+    labelled = [task | {"name": label} for label, task in by_label.items()]
+    done = project.run(labelled, sys.executable, "-m", "pyplay", "plan", "--json")
     assert done.stdout, done.stderr
     (group,) = json.loads(done.stdout)["groups"]
     assert group["status"] == "planned", group
     unchanged = {task["name"]: {"verdict": "none"} for task in tasks}
-    return unchanged | {step["task"]: step for step in group["steps"]}
+    return unchanged | {by_label[step["task"]]["name"]: step for step in group["steps"]}
 
 
 def crash_of(step):
@@ -122,15 +126,15 @@ def differing_crashes(project, crashes):
         crashes.items(), json.loads((project.root / "core.json").read_text()), strict=True
     ):
         theirs = f"{result.get('msg')} {result.get('module_stderr', '')}"
-        if not (result.get("failed") and message in theirs):
+        if not (result.get("failed") and all(part in theirs for part in message.split("********"))):
             differing[task["name"]] = {"pyplay": message, "ansible-core": theirs}
     return differing
 
 
-def sweep(root, connection, network_os, every):
+def sweep(root, connection, network_os, every, pattern):
     collection, project = network_os.rpartition(".")[0], Project(root)
     modules = Path(COLLECTIONS, "ansible_collections", *collection.split("."), "plugins/modules")
-    files = sorted(modules.glob("[a-z]*.py"))[::every]
+    files = sorted(modules.glob(f"{pattern}.py"))[::every]
     with Rack(project) as rack, vendor_device(rack, connection, network_os) as device:
         port = rack.hosts[device.name]["ansible_port"]
         tasks = [
@@ -155,12 +159,12 @@ def sweep(root, connection, network_os, every):
         return report | {"differing_crashes": differing_crashes(project, dict(crashed)) if crashed else {}}
 
 
-def main(directory, connection, network_os, every):
+def main(directory, connection, network_os, every, pattern="[a-z]*"):
     if [name for _, name in socket.if_nameindex()] != ["lo"]:
         sys.exit("run this in a network namespace that has only loopback: unshare --map-root-user --net")
     with socket.socket() as control:
         fcntl.ioctl(control, _SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", _IFF_UP))
-    report = sweep(Path(directory), connection, network_os, int(every))
+    report = sweep(Path(directory), connection, network_os, int(every), pattern)
     Path(directory, "report.json").write_text(json.dumps(report, indent=1))
 
 

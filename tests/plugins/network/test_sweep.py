@@ -29,24 +29,32 @@ PLATFORMS = {
     " fortinet.fortios.fortios splunk.es.splunk",
 }
 WHOLE = [
-    pytest.param(connection, name, 1, marks=[pytest.mark.slow, pytest.mark.timeout(3600)])
+    pytest.param(connection, name, ["1"], marks=[pytest.mark.slow, pytest.mark.timeout(3600)])
     for connection, names in PLATFORMS.items()
     for name in names.split()
 ]
+WHOLE += [  # the few modules of these collections that need a command line
+    pytest.param("network_cli", name, ["1", pattern], marks=pytest.mark.slow)
+    for name, pattern in [
+        ("dellemc.enterprise_sonic.sonic", "sonic_co[mn]*"),
+        ("junipernetworks.junos.junos", "junos_[np][ei]*"),
+        ("ansible.netcommon.default", "cli_*"),
+    ]
+]
 SAMPLE = [
-    ("network_cli", "cisco.nxos.nxos", 19),
-    ("netconf", "junipernetworks.junos.junos", 18),
-    ("httpapi", "fortinet.fortios.fortios", 90),
-    ("httpapi", "check_point.mgmt.checkpoint", 50),
+    ("network_cli", "cisco.nxos.nxos", ["19"]),
+    ("netconf", "junipernetworks.junos.junos", ["18"]),
+    ("httpapi", "fortinet.fortios.fortios", ["90"]),
+    ("httpapi", "check_point.mgmt.checkpoint", ["50"]),
 ]
 
 
-@pytest.mark.parametrize(("connection", "network_os", "every"), [*SAMPLE, *WHOLE])
-def test_the_documented_examples(tmp_path, connection, network_os, every):
-    script = [sys.executable, device_sweep.__file__, str(tmp_path), connection, network_os, str(every)]
+@pytest.mark.parametrize(("connection", "network_os", "selection"), [*SAMPLE, *WHOLE])
+def test_the_documented_examples(tmp_path, connection, network_os, selection):
+    script = [sys.executable, device_sweep.__file__, str(tmp_path), connection, network_os, *selection]
     environ = {**os.environ, "PYTHONPATH": str(EXAMPLES)}
     subprocess.run(["unshare", "--map-root-user", "--net", *script], env=environ, check=True)
     report = json.loads(Path(tmp_path, "report.json").read_text())
     assert (report["writes"], report["differing_crashes"]) == ([], {})
     assert report["requests"] > 0
-    assert every == 1 or report["verdicts"]["action"] > 0
+    assert selection[0] == "1" or report["verdicts"]["action"] > 0

@@ -125,7 +125,8 @@ async def _probe(module: str, args: ModuleOptions, context: TaskContext, request
 
 def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: bool) -> list[str]:
     """Say how `diffs` differ from those of `step`. Unless it `is_exact`, earlier tasks may have done some of it."""
-    planned, now = step.diffs[-1], diffs[-1] if diffs else {}
+    planned = step.diffs[-1]
+    now: Mapping[str, Any] = diffs[-1] if diffs else {}
     if now.get(DOUBT) and not planned.get(DOUBT, True) and now[REQUESTS][:1] == planned[REQUESTS][:1]:
         return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
     # A plan that has no requests of a dry run shows the commands that the module reports in check mode.

@@ -104,6 +104,7 @@ class Device:
             return await self._probe(file, args)
         is_repeated = isinstance(self._request.gate, RepeatedWork) and not file.name.endswith(READERS)
         seconds = background.seconds if background else None
+        result: Result
         try:
             async with asyncio.timeout(seconds):
                 result = await (self._repeat(file, args) if is_repeated else self._run_module(file, args, self.review))

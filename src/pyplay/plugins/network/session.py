@@ -74,8 +74,8 @@ class Session:
 
     def _keep_vendor_state(self, dry_run: DryRun) -> None:
         """Let an httpapi plugin forget the assumed answers after `dry_run`, such as that it holds a lock."""
-        if vendor := vars(self._plugin).get("httpapi"):
-            state: dict[str, Any] = vars(vendor)
+        if self._file.name.endswith("httpapi"):
+            state: dict[str, Any] = self._plugin.httpapi.__dict__
             saved = {key: copy.copy(value) if type(value) in _CONTAINERS else value for key, value in state.items()}
             dry_run.cleanup.callback(state.update, saved)
 
