@@ -235,3 +235,12 @@ def test_unknown_text_is_neither_a_deletion_nor_a_wanted_change(pyplay):
     assert "content: (known after apply)" in text
     assert "stays" not in text
     assert "wanted" not in text
+
+
+def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
+    write_tasks(
+        pyplay, "{command: 'true'}", "{copy: {src: tree/, dest: '{{ d }}/'}}", **{"tree/old": "old", "tree/new": ""}
+    )
+    text = pyplay("plan", *WORDS).out
+    assert "d/old" not in text
+    assert re.search(r"1 to create or update, \d to check again; 1 action.$", text), text

@@ -177,10 +177,9 @@ def test_hosts_whose_lines_on_a_delegate_only_may_change_share_a_block(pyplay: A
     task = {"lineinfile": {"path": "pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "localhost"}
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "pool": "a\nb\n"})
     shown = pyplay("plan", "site.yml", "-ia,b,c").out
-    assert f"a, b:\n    = part {pyplay.root}/pool#…, may change" in shown
-    assert "1 to create or update, 2 may change." in shown
-    assert "#…" not in pyplay("plan", "site.yml", "-ia,b,c", "-v").out
-    assert "#…" not in pyplay("plan", "site.yml", "-ia,c").out, "one host's part keeps its name"
+    assert "a, b:\n    = apply checks again 1 resource or task that needs nothing now" in shown
+    assert "1 to create or update, 2 to check again." in shown
+    assert pyplay("plan", "site.yml", "-ia,b,c", "-v").out.count(", may change") == 2
 
 
 def test_a_resource_that_several_hosts_report_as_created_counts_once(pyplay: Any) -> None:

@@ -158,7 +158,8 @@ class Previewer:
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
         if unknown is not None:
-            return Preview(resources=tuple(map(without_known_content, resources)), diffs=diffs)
+            creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
+            return Preview(None, creates or None, tuple(map(without_known_content, resources)), diffs)
         is_partial = bool(args.keys() - known.keys() - {"backup", "validate"})
         is_outdated = any(map(self._probe.forecast.expected.disturbs, found)) or any(
             map(self._probe.journal.forecast(CONTROLLER).writes, filter(None, sources))

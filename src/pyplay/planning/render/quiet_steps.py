@@ -48,15 +48,23 @@ def shown_totals(document: JsonObject) -> Counter[str]:
     totals = Counter[str](document["totals"])
     for group in document["groups"]:
         for step in group["steps"] if group["status"] == "planned" else ():
-            if step.get("quiet") or is_expected_handler(step):
-                for name, count in _totals_of(step).items():
-                    totals[name] -= count * len(group["hosts"])
-                    totals["rechecked" if step.get("quiet") else "actions"] += count * len(group["hosts"])
+            for name, count in _recounted(step).items():
+                totals[name] -= count * len(group["hosts"])
+                totals["actions" if is_expected_handler(step) else "rechecked"] += count * len(group["hosts"])
     return totals
 
 
+def _recounted(step: JsonObject) -> Counter[str]:
+    """Return the part of the document's totals that the text does not list under that name."""
+    if step.get("quiet") or is_expected_handler(step):
+        return _totals_of(step)
+    if step["verdict"] == "change" and not step["replacement"]:  # of five packages, only the new one is listed
+        return Counter(may_change=_totals_of(step)["may_change"])
+    return Counter()
+
+
 def _totals_of(step: JsonObject) -> Counter[str]:
-    """Return what a quiet or undecided `step` adds to the totals of the document."""
+    """Return what a `step` that is not settled adds to the totals of the document."""
     if step["harmless"] or step["settled"] or step["verdict"] == "read":
         return Counter()
     if step["verdict"] in ("undecided", "action"):
