@@ -26,7 +26,7 @@ BIG = 100 << 20
 """Bytes of the large file."""
 
 CONFIG = """\
-# SHLVL: bash reads ~/.bashrc in the first shell below sshd, which may cost more than all else (pyenv: 100 ms)
+# HOME: the user's own ~/.bashrc may cost more than all else (pyenv: 100 ms)
 Port {port}
 ListenAddress 0.0.0.0
 HostKey {directory}/host_key
@@ -39,7 +39,7 @@ PermitRootLogin yes
 AllowUsers *@127.0.0.0/8
 MaxStartups 1000
 MaxSessions 100
-SetEnv SHLVL=1
+SetEnv HOME={directory}
 Subsystem sftp internal-sftp
 """
 
