@@ -3,6 +3,7 @@
 usage: device_sweep.py DIRECTORY CONNECTION NETWORK_OS EVERY [PATTERN]
 
 It takes every EVERY-th module that matches PATTERN, and writes `report.json` into DIRECTORY.
+PATTERN may begin with another collection than that of NETWORK_OS.
 The examples name outside addresses, so it refuses to run unless loopback is the only interface.
 `tests/plugins/network/test_sweep.py` starts it that way.
 PYPLAY_ORACLE_LIBRARIES may name a directory with ncclient, jxmlease and xmltodict, if ansible-core lacks them.
@@ -32,7 +33,7 @@ _EXAMPLES = re.compile(r"""(?ms)^EXAMPLES = (r?("{3}|'{3}).*?\2)""")
 _TEMPLATE = re.compile(r"(?s)\{\{.*?\}\}|\{%.*?%\}|<your?_own_value>")
 _ADDRESSES = ("host", "hostname", "server_url", "remote_scp_server")
 _LOCAL_PATHS = ("output_path", "backup_options", "local_file_directory")
-_CRASH = re.compile(r"Task failed: (?:Module failed: )?(.*?)(?: \([\w.]+\))?$", re.DOTALL)
+_CRASH = re.compile(r"Task failed: (?:Module failed: |\w+Error: )?(.*?)(?: \(\S+\))?$", re.DOTALL)
 _CAUGHT_CRASH = re.compile(r"object (has no|is not)|^'[^']*'$|out of range|returned no result|unexpected keyword")
 _SIOCSIFFLAGS, _IFF_UP = 0x8914, 1
 
@@ -132,9 +133,11 @@ def differing_crashes(project, crashes):
 
 
 def sweep(root, connection, network_os, every, pattern):
-    collection, project = network_os.rpartition(".")[0], Project(root)
+    collection, _, pattern = pattern.rpartition(".")
+    collection, project = collection or network_os.rpartition(".")[0], Project(root)
     modules = Path(COLLECTIONS, "ansible_collections", *collection.split("."), "plugins/modules")
-    files = sorted(modules.glob(f"{pattern}.py"))[::every]
+    # pyplay refuses the connection grpc, and its modules.
+    files = sorted(file for file in modules.glob(f"{pattern}.py") if not file.name.startswith("grpc_"))[::every]
     with Rack(project) as rack, vendor_device(rack, connection, network_os) as device:
         port = rack.hosts[device.name]["ansible_port"]
         tasks = [

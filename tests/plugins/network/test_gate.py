@@ -74,6 +74,7 @@ def test_only_known_posts_are_reads(path, body, reads):
         ("netconf", "junipernetworks.junos.junos", "junos_config: {lines: [set snmp]}", "+ set snmp", "commit"),
         ("netconf", "junipernetworks.junos.junos", "junos_command: {commands: [show arp, clear arp]}", "clear", "clear"),
         ("httpapi", "fortinet.fortios.fortios", "fortios_system_global: {system_global: {alias: fw}}", '"fw"', '"fw"'),
+        ("httpapi", "cisco.aci.aci", "aci_tenant: {tenant: shop}", "tn-shop", "tn-shop"),
         ("httpapi", "check_point.mgmt.checkpoint", "cp_mgmt_tag: {name: red}", "add-tag", "add-tag"),
         ("httpapi", "ansible.netcommon.restconf", "restconf_config: {path: /a, content: '[1]'}", "POST /rest", "[1]"),
     ],
@@ -94,6 +95,14 @@ def test_an_edit_that_the_device_has_already_is_no_work(rack):
         rack.write("- junos_config: {lines: [set snmp]}\n- junos_command: {commands: show arp}")
         assert "Nothing to do" in rack.run("plan", "site.yml")
         assert (device.writes, "show arp" in device.heard) == ([], True)
+
+
+@pytest.mark.long
+def test_a_change_that_an_action_plugin_makes_by_itself_is_undecided(rack):
+    with vendor_device(rack, "httpapi", "splunk.es.splunk") as device:
+        rack.write("- splunk.es.splunk_data_inputs_monitor: {config: [{name: /var/log}], state: merged}")
+        assert "1 undecided" in rack.run("plan", "site.yml")
+        assert device.writes == []
 
 
 @pytest.mark.long

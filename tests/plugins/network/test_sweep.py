@@ -38,7 +38,7 @@ WHOLE += [  # the few modules of these collections that need a command line
     for name, pattern in [
         ("dellemc.enterprise_sonic.sonic", "sonic_co[mn]*"),
         ("junipernetworks.junos.junos", "junos_[np][ei]*"),
-        ("ansible.netcommon.default", "cli_*"),
+        ("frr.frr.frr", "ansible.netcommon.cli_*"),
     ]
 ]
 SAMPLE = [

@@ -199,6 +199,8 @@ class ItemProbe:
         is_read = self.is_read_only_run or traits.is_read(call.task)
         if device.has_held_back and (is_read or len(self.recorder.calls) != 1 or not answer.get("diff")):
             Unknown("what the device answers to a request that may change it").refuse()  # no step could show it
+        if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
+            Unknown("what the action plugin sends outside check mode").refuse()
         if isinstance(source := call.args.get("src"), str):
             controller, name = self.journal.forecast(CONTROLLER), "/" + source.rpartition("/")[2]
             writers = (task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))

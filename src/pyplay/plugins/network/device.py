@@ -55,6 +55,7 @@ class Device:
         values: The options of the device's plugins.
         review: In an apply, what the gate lets through.
         has_held_back: Whether the gate has kept a request of this call from the device.
+        was_called_directly: Whether the action plugin has used the session by itself, without a module.
     """
 
     def __init__(  # noqa: PLR0917
@@ -71,7 +72,7 @@ class Device:
     ) -> None:
         self._devices, self._remote, self._request, self._plans = devices, remote, remote.request, plans
         self.review: Review | None = None
-        self.has_held_back = False
+        self.has_held_back = self.was_called_directly = False
         self.file, self.route, self.become, self.values = file, route, become, values
         context.network_os = values.get("network_os")
         self.key = replace(route, kind=file.name), context.network_os, values.get("use_ssl")
@@ -176,6 +177,7 @@ class Device:
 
     async def request(self, method: str, args: Any, kwargs: Any) -> JsonObject:
         """Return the answer to one call that an action plugin makes by itself."""
+        self.was_called_directly = True
         policy = DryRun() if self._plans else self.review
         answer = await self._in_session(lambda session: session.answer(self._options, method, args, kwargs), policy)
         self.has_held_back |= isinstance(policy, DryRun) and bool(policy.held)

@@ -42,7 +42,9 @@ class HttpConnection:
         message = HttpMessage(kwargs.get("method"), path, data)
         if not self.gate.admits(message.requests):
             body = json.dumps(message.assumed_answer(self.gate.dry_run.held)).encode()
-            return _AssumedResponse(BytesIO(body), HTTPMessage(), path, HTTPStatus.OK.value), BytesIO(body)
+            return _AssumedResponse(BytesIO(body), HTTPMessage(), f"{self._url}{path}", HTTPStatus.OK.value), BytesIO(
+                body
+            )
         with self.gate.opened():  # the plugin repeats the request after a new login
             response, body = super().send(path, data, *args, **kwargs)
         if not isinstance(response, HTTPError):

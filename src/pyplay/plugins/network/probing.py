@@ -85,7 +85,8 @@ class Probe:
     def result(self, *, follows_change: bool) -> Result:
         """Return the predicted result. The last part of its `diff` is what an apply compares and lets through."""
         result, dry_run = self._result, self._dry_run
-        if not (dry_run.held or dry_run.doubt) and self._args["_ansible_module_name"].endswith(READERS):
+        has_only_read = not (dry_run.held or dry_run.doubt or result.get("changed"))
+        if has_only_read and self._args["_ansible_module_name"].endswith(READERS):
             return result
         ignored = (Effect.MODE, Effect.SAVE) if self._may_save else (Effect.MODE,)
         requests = [request.text for request in dry_run.held if request.effect not in ignored]
