@@ -357,7 +357,7 @@ def test_a_checkpoint_is_private_and_holds_no_password(site):
     (path,) = site.files("checkpoints")
     data = path.read_bytes()
     assert (path.stat().st_mode & 0o777, data[:20]) == (0o600, b"pyplay checkpoint 3\n")
-    for damaged, reason in (data[:-1], "damaged"), (data.replace(b"2", b"3", 1), "a newer version"):
+    for damaged, reason in (data[:-1], "damaged"), (data.replace(b"3", b"4", 1), "a newer version"):
         path.write_bytes(damaged)
         assert reason in site.refusal()
     path.write_bytes(data)
