@@ -21,7 +21,7 @@ from pyplay.inventory.patterns import select_names
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block
 from pyplay.source import inputs
-from pyplay.source.read_log import logged
+from pyplay.source.read_log import forget, logged
 from pyplay.source.reads import is_credential
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -190,6 +190,7 @@ class PlayRun:
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:
         """Return the names of the hosts that the play's pattern matches, in pattern order. Raises InventoryError."""
         part = "hosts", self.play.id
+        forget(part)  # an earlier look at this play may have come before the task that adds its hosts
         text = comma_joined(logged(part, renderer.keyword, self.play.hosts, "hosts"))
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None

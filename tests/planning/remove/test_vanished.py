@@ -129,6 +129,16 @@ def test_a_group_that_has_vanished_is_not_empty(pyplay):
     check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, NOT_ASKED_FOR) | {"played": HOST_HAS_LEFT})
 
 
+def test_a_group_that_a_task_makes_is_looked_for_when_its_play_begins(pyplay):
+    def with_group(key):
+        write(pyplay, {"tasks": [{"group_by": {"key": key}}]}, {"hosts": "web", "tasks": [copy("played")]})
+
+    with_group("web")
+    apply(pyplay, "-ia,")
+    with_group("www")
+    check(judged(pyplay, "-ia,"), {"played": "'web' matches no"})
+
+
 PLUGIN = """
     import os
     class FilterModule:
@@ -246,7 +256,9 @@ def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_re
     write(pyplay, {"tasks": [copy("{{ item }}", loop=["c"])]})
     out = apply(pyplay, "-ia,", "--prune")
     assert (out.count(NO_RECORD), files(pyplay)) == (2, ["a *", "a b", "c"])
-    words = next(shlex.split(line.partition("to remove it: pyplay")[2]) for line in out.splitlines() if "a *'" in line)
+    words = next(
+        shlex.split(line.partition("remove it with: pyplay")[2]) for line in out.splitlines() if "a *'" in line
+    )
     assert (pyplay(*words, "--auto-approve").code, files(pyplay)) == (0, ["a b", "c"])
     again = pyplay(*words, "--auto-approve")
     assert (again.code, "has no resource" in again.err) == (1, True)

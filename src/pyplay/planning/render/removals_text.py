@@ -82,7 +82,7 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
         details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
         yield from (" " * 8 + one_line(detail) for detail in details if detail)
         if "command" in removal:
-            yield " " * 8 + one_line(f"to remove it: {removal['command']}")
+            yield " " * 8 + one_line(f"remove it with: {removal['command']}")
         yield from diff_lines(output, removal.get("diff", ""))
         yield from _action_lines(output, removal, "after_destroy")
     for task, count in implied_counts.items():
