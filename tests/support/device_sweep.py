@@ -30,7 +30,7 @@ from vendors import vendor_device
 
 _TASKS_PER_PLAN = 400
 _EXAMPLES = re.compile(r"""(?ms)^EXAMPLES = (r?("{3}|'{3}).*?\2)""")
-_TEMPLATE = re.compile(r"(?s)\{\{.*?\}\}|\{%.*?%\}|<your?_own_value>")
+_TEMPLATE = re.compile(r"(?s)\{\{.*?\}\}|\{%.*?%\}|\{#|<your?_own_value>")
 _ADDRESSES = ("host", "hostname", "server_url", "remote_scp_server")
 _LOCAL_PATHS = ("output_path", "backup_options", "local_file_directory")
 _CRASH = re.compile(r"Task failed: (?:Module failed: |\w+Error: )?(.*?)(?: \(\S+\))?$", re.DOTALL)

@@ -24,7 +24,7 @@ _HARMLESS = (
     "object.", "os.listdir", "os.scandir", "os.walk", "pathlib.", "pickle.", "socket.gethostname", "sys.",
     "time.sleep",
 )  # fmt: skip
-_WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+_WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT
 _refused: ContextVar[list[str] | None] = ContextVar("refused", default=None)
 
 
