@@ -10,6 +10,7 @@ import importlib
 import re
 from dataclasses import dataclass
 from pathlib import Path
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -45,6 +46,7 @@ USERS_TEXT = {
     "shipping/prepared.py": "modules' source",
     "templating/conditional.py": "playbooks' conditions",
     "templating/errors.py": "faults of playbooks' templates",
+    "templating/filters/match_process.py": "the pattern is the user's",
     "templating/filters/regex.py": "the pattern is the user's",
     "templating/compiler/lexer.py": "playbooks' templates",
     "templating/lookups/tables.py": "the pattern is the user's",
@@ -54,6 +56,8 @@ USERS_TEXT = {
 }
 SUDO_FLAGS = (r"-[A-Za-z]*S[A-Za-z]*|--stdin", r"-[A-Za-z]*[is][A-Za-z]*|--login|--shell")
 """Patterns for options that users write, beside those for what hosts say."""
+LOCALS = {"host": "web1", "hosts": ["web1"], "start": b"END-1:", "transcript": SimpleNamespace(marker=b"PYPLAY-1")}
+"""Examples of the local values that patterns are built from."""
 COMMON = ["a", "1", " ", "\n", '"', "\\", "a ", "a\n"]
 PARSER: Any = importlib.import_module("re._parser")  # the library's private pattern parser
 METHODS = ("match", "fullmatch", "search", "sub", "split", "findall", "finditer")
@@ -77,7 +81,7 @@ def uses() -> Iterator[Use]:
 
 def uses_in(path: Path) -> Iterator[Use]:
     source = path.read_text()
-    known = vars(importlib.import_module(".".join(("pyplay", *path.relative_to(ROOT).with_suffix("").parts))))
+    known = LOCALS | vars(importlib.import_module(".".join(("pyplay", *path.relative_to(ROOT).with_suffix("").parts))))
     for node in ast.walk(ast.parse(source)):
         function = node.func if isinstance(node, ast.Call) else None
         is_re = (

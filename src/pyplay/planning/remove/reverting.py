@@ -83,7 +83,7 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
     project, ledger = remover.project, remover.ledger
     check_stack(project, ledger, stack, owner)
     settle_applies(project, ledger, stack, waits=locks)
-    _check_was_applied(ledger, stack)
+    _check_was_applied(project, ledger, stack)
     selection = Selection(ledger, stack, project.request.only)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
@@ -105,7 +105,7 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
         yield removals
 
 
-def _check_was_applied(ledger: Ledger, stack: str) -> None:
+def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
     """Raise LedgerError if the ledger knows nothing of `stack`. A job that destroys the wrong name must not pass."""
     check_workspace(ledger)
     if ledger.scopes(stack) or stack in (
@@ -114,6 +114,7 @@ def _check_was_applied(ledger: Ledger, stack: str) -> None:
         return
     joint = next((name for name in known if set(name.split("+")) & set(stack.split("+"))), None)
     hint = f"it was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, known)
+    hint = " ".join(stack_notes(project, ledger, stack, ())) or hint
     message = f"the ledger {ledger.database.shown} has no record of the stack {stack}"
     raise LedgerError.of("empty-ledger", message, help=hint or "check --stack, --workspace and the current directory")
 
