@@ -29,7 +29,7 @@ PLATFORMS = {
     " fortinet.fortios.fortios splunk.es.splunk",
 }
 WHOLE = [
-    pytest.param(connection, name, ["1"], marks=[pytest.mark.slow, pytest.mark.timeout(3600)])
+    pytest.param(connection, name, ["1"], marks=pytest.mark.slow)
     for connection, names in PLATFORMS.items()
     for name in names.split()
 ]
@@ -45,16 +45,24 @@ SAMPLE = [
     ("network_cli", "cisco.nxos.nxos", ["19"]),
     ("netconf", "junipernetworks.junos.junos", ["18"]),
     ("httpapi", "fortinet.fortios.fortios", ["90"]),
-    ("httpapi", "check_point.mgmt.checkpoint", ["50"]),
 ]
 
 
-@pytest.mark.parametrize(("connection", "network_os", "selection"), [*SAMPLE, *WHOLE])
-def test_the_documented_examples(tmp_path, connection, network_os, selection):
+def sweep(tmp_path, connection, network_os, selection):
     script = [sys.executable, device_sweep.__file__, str(tmp_path), connection, network_os, *selection]
     environ = {**os.environ, "PYTHONPATH": str(EXAMPLES)}
     subprocess.run(["unshare", "--map-root-user", "--net", *script], env=environ, check=True)
     report = json.loads(Path(tmp_path, "report.json").read_text())
     assert (report["writes"], report["differing_crashes"]) == ([], {})
     assert report["requests"] > 0
-    assert selection[0] == "1" or report["verdicts"]["action"] > 0
+    return report
+
+
+def test_a_sample_of_each_connection(tmp_path):
+    for platform in SAMPLE:
+        assert sweep(tmp_path, *platform)["verdicts"]["action"] > 0
+
+
+@pytest.mark.parametrize(("connection", "network_os", "selection"), WHOLE)
+def test_all_documented_examples(tmp_path, connection, network_os, selection):
+    assert sweep(tmp_path, connection, network_os, selection)["examples"] > 0

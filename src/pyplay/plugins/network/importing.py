@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from types import CodeType
 
 BASIC = "ansible.module_utils.basic"
+_READS_ENVIRONMENT = "ansible.module_utils.common.parameters"  # for `env_fallback`
 _STATEFUL = {
     f"ansible.module_utils.{name}"
     for name in ("basic", "secrets", "common.warnings", "common.arg_spec", "common.parameters")
@@ -98,7 +99,8 @@ class PrivateImporter(Importer):
         return replacement if not is_submodule else super()._import(name, globals, locals, fromlist, level)
 
     def _fill(self, name: str, module: ModuleType) -> None:
-        if (code := self._code.of_module(name)) is None:
+        is_shared = name == _READS_ENVIRONMENT and not self.call.environment
+        if is_shared or (code := self._code.of_module(name)) is None:
             members = vars(self._code.shared.module(name))
             vars(module).update({key: value for key, value in members.items() if not _is_submodule(name, key, value)})
             return
