@@ -13,7 +13,7 @@ from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.planning.model.values import Pending
-from pyplay.planning.render.former_secrets import without_former_secrets
+from pyplay.planning.render.former_secrets import FormerSecrets
 from pyplay.planning.render.removals_document import orphans_document, removal_document
 from pyplay.planning.render.unknown_text import without_unknown_deletions
 from pyplay.startup.dataclass import replace
@@ -41,14 +41,14 @@ def document_of(
     numbers: dict[str, int] = {}
     entries_by_step: dict[int, tuple[int, dict[str, Any]]] = {}  # by the identity of the step
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
-    unreached = set(plan.unreached)
+    unreached, diffs = set(plan.unreached), _diff_texts(plan, hide, diff_text)
     for name, host in plan.hosts.items():
         if name in unreached and not host.steps:
             continue
         listed, totals = [step for step in host.steps if not (brief and _is_idle(step))], _totals(host) if brief else {}
         for step in listed:
             if id(step) not in entries_by_step:
-                entry = _step(step, hide, diff_text, has_ledger=plan.ledger is not None)
+                entry = _step(step, hide, diffs.get(id(step), ""), has_ledger=plan.ledger is not None)
                 entries_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers)), entry
         key = host.status, (*totals.values(), *(entries_by_step[id(step)][0] for step in listed))
         if key not in groups:
@@ -74,17 +74,10 @@ def _is_idle(step: Step) -> bool:
     return step.settled and step.verdict in (Verdict.NONE, Verdict.READ) and step.replacement is None
 
 
-def _step(
-    step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], *, has_ledger: bool
-) -> dict[str, Any]:
+def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool) -> dict[str, Any]:
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
-    diffs = [
-        diff
-        for diff in step.diffs
-        if not (resources or step.preview) or not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)
-    ]
     may_remove = [
         _resource(resource, None if step.private else hide, has_ledger=has_ledger)
         for call in step.probes
@@ -114,7 +107,7 @@ def _step(
         **({"preview": preview} if preview else {}),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
-        "diff": "" if step.private or not diffs else diff_text(list(map(_shown_diff, hide(diffs)))),
+        "diff": diff,
     }
 
 
@@ -132,8 +125,22 @@ def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
     return {name: value for name, value in keys.items() if value}
 
 
-def _shown_diff(diff: Mapping[str, Any]) -> Mapping[str, Any]:
-    return without_unknown_deletions(without_former_secrets(diff))
+def _diff_texts(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[int, str]:
+    """Return the diffs to show, by the identity of their step."""
+    steps = {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs and not step.private}
+    masked = {key: hide(diffs) for key, step in steps.items() if (diffs := _informative_diffs(step))}
+    former = FormerSecrets(diff for diffs in masked.values() for diff in diffs)
+    return {
+        key: diff_text([without_unknown_deletions(former.hidden_in(diff)) for diff in diffs])
+        for key, diffs in masked.items()
+    }
+
+
+def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:
+    """Return the diffs of `step`, without those that repeat the attributes of its resources."""
+    if not step.preview and all(each.change is Change.READ for each in step.resources):
+        return list(step.diffs)
+    return [diff for diff in step.diffs if not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)]
 
 
 def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, private: bool) -> dict[str, Any]:

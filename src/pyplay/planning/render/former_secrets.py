@@ -16,37 +16,65 @@ from typing import TYPE_CHECKING, Any
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
 FORMER = "(former secret)"
 
 
-def without_former_secrets(diff: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return `diff` with each old line truncated if a new line that contains a secret replaces it.
+class FormerSecrets:
+    """The lines that any of `diffs` replaces with a secret. The known secrets in `diffs` must already be masked.
 
-    The known secrets in `diff` must already be masked. A new line is assumed to replace the old lines that start with
-    the same word. If the new line starts with the secret, it may replace any old line.
+    Every diff of a plan starts from the file as it is now, so a line that one task replaces is context for the others.
     """
-    before, after = diff.get("before"), diff.get("after")
-    if not isinstance(before, str) or not isinstance(after, str) or MASK not in after:
-        return diff
-    old, new = before.split("\n"), after.split("\n")
+
+    def __init__(self, diffs: Iterable[Mapping[str, Any]]) -> None:
+        self._by_file = defaultdict[str, dict[str, str]](dict)
+        for diff in filter(_has_texts, diffs):
+            if MASK in diff["after"]:
+                self._by_file[_file_of(diff)] |= _redactions(diff["before"].split("\n"), diff["after"].split("\n"))
+
+    def hidden_in(self, diff: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return `diff` with those lines truncated."""
+        redactions = self._by_file.get(_file_of(diff))
+        if not redactions or not _has_texts(diff):
+            return diff
+
+        def redacted(text: str) -> str:
+            return "\n".join(redactions.get(line, line) for line in text.split("\n"))
+
+        return {**diff, "before": redacted(diff["before"]), "after": redacted(diff["after"])}
+
+
+def _has_texts(diff: Mapping[str, Any]) -> bool:
+    return isinstance(diff.get("before"), str) and isinstance(diff.get("after"), str)
+
+
+def _file_of(diff: Mapping[str, Any]) -> str:
+    return str(diff.get("before_header", "")).removesuffix(" (content)")
+
+
+def _redactions(old: Sequence[str], new: Sequence[str]) -> dict[str, str]:
+    """Map each `old` line that a `new` one with a secret replaces to the text that may be shown of it.
+
+    A new line is assumed to replace the old lines that start with the same word, or else the one in its place. If the
+    new line starts with the secret, it may replace any old line.
+    """
     new_lines, by_word = {"", *new}, defaultdict[str, list[str]](list)
     for line in sorted(new_lines.difference(old)):
         if MASK in line:
             by_word[_first_word(line)].append(line)
+    new_words = by_word.keys() - map(_first_word, old)
+    by_place = {above: [line] for above, line in pairwise(["", *new]) if _first_word(line) in new_words}
 
     surroundings = cache(_surroundings)  # one long new line may replace many short ones
-
-    def redact(line: str) -> str:
-        """Cut `line` off where it differs from its successor, unless its own secret is masked in the same position."""
-        successors = by_word.get(_first_word(line)) or by_word.get("")
-        if not successors or line in new_lines:
-            return line
-        common, successor = _most_similar(line, successors)
-        return line if _surroundings(line) == surroundings(successor) else line[:common] + FORMER
-
-    return {**diff, "before": "\n".join(map(redact, old))}
+    redactions: dict[str, str] = {}
+    for above, line in pairwise(["", *old]):
+        successors = by_word.get(_first_word(line)) or by_word.get("") or by_place.get(above)
+        if successors and line not in new_lines:
+            common, successor = _most_similar(line, successors)
+            if _surroundings(line) != surroundings(successor):  # otherwise its own secret is masked already
+                redactions[line] = line[:common] + FORMER
+    return redactions
 
 
 def _first_word(line: str) -> str:
