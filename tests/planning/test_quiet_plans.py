@@ -4,8 +4,13 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 
 import pytest
+
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.model.forecast import Effect, Forecast
+from pyplay.planning.predict.preview import may_appear
 
 WORDS = "-i", "a,", "-c", "local", "site.yml"
 PROJECT = {
@@ -204,6 +209,32 @@ def test_a_step_is_left_out_only_if_present_values_speak_for_that(pyplay, title)
     write_tasks(pyplay, "{command: 'true', register: r}", *(LISTED | COUNTED)[title], **files)
     planned = pyplay("plan", *WORDS)
     assert any(each.endswith(" T") for each in entries(planned)) == (title in LISTED), planned.out
+
+
+def test_a_read_through_a_link_to_a_changing_file_hides_nothing(pyplay):
+    read = "{slurp: {src: '{{ d }}/link'}, register: s}"
+    write_tasks(pyplay, EDIT, read, "{name: T, command: x, when: s.content | b64decode != 'old'}")
+    (pyplay.root / "d/link").symlink_to("old")
+    assert "? T" in entries(pyplay("plan", *WORDS))
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="plans a user of Linux")
+@pytest.mark.parametrize(("name", "is_listed"), [("newcomer", True), ("newcomer-2", False)])
+def test_a_command_that_names_a_new_user_hides_nothing(pyplay, name, is_listed):
+    read = f"{{command: id {name}, register: r, changed_when: false, failed_when: false}}"
+    write_tasks(pyplay, "{user: {name: newcomer}}", read, "{name: T, command: x, when: r.rc == 0}")
+    assert ("? T" in entries(pyplay("plan", *WORDS))) == is_listed
+
+
+def test_what_is_missing_may_come_with_an_expected_package():
+    forecast, missing = Forecast(), [{"stat": {"exists": False}}, {"rc": 1}, {"matched": 0}]
+    package = Resource(id=ResourceId("package", "hello:amd64"), change=Change.CREATE)
+    forecast.add(Effect(task="Perhaps", resources=(package,)))
+    assert not any(may_appear(answer, forecast) for answer in missing)
+    forecast.add(Effect(task="Install", expected=(package,)))
+    assert all(may_appear(answer, forecast) for answer in missing)
+    assert not may_appear({"stat": {"exists": True}}, forecast)
+    assert forecast.expected.changes_named({"dpkg-query", "hello"}) == "Install"
 
 
 def test_an_apply_uses_real_values_and_names_what_the_plan_did_not_show(pyplay):

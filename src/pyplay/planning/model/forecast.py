@@ -14,7 +14,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Container, Iterable, Iterator, Mapping
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -111,6 +111,17 @@ class Forecast:
     def changes_kind(self, *kinds: str) -> str:
         """Return a task that changes a resource of one of `kinds`."""
         return first_cause(self._kinds.get(kind, "") for kind in kinds)
+
+    def changes_named(self, names: Container[str]) -> str:
+        """Return a task that changes a user, service, package or other resource that has one of `names`.
+
+        A name may lack the suffix of `cron.service`, or the architecture of `cron:amd64`.
+        """
+        return first_cause(
+            task
+            for (_, (_, identity)), (task, _) in self._changed.items()
+            if identity in names or identity.removesuffix(".service").partition(":")[0] in names
+        )
 
     def writes(self, path: str) -> str:
         """Return a task that alters `path`. If `path` ends with a slash, changes below it count, too."""

@@ -19,7 +19,7 @@ from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Effect
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, Step, Verdict
 from pyplay.planning.predict.predicted_results import facts_changed_by
 from pyplay.planning.predict.present_values import present_result, with_loop_variables
-from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated
+from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear
 from pyplay.planning.predict.probes import will_be_disturbed
 from pyplay.planning.predict.read_only_tasks import is_declared, suggested_declaration
 from pyplay.planning.record.claiming import may_destroy
@@ -163,7 +163,12 @@ class ExpectedItem:
         if answer is None or step.is_uncertain or step.harmless:
             return None
         if step.verdict is Verdict.READ:
-            is_outdated = is_read_outdated(self._task, self._item.arguments or {}, forecast)
+            read = (each for call in self._probe.recorder.calls for each in call.resources)  # with links resolved
+            is_outdated = (
+                is_read_outdated(self._task, self._item.arguments or {}, forecast)
+                or any(map(forecast.expected.disturbs, read))
+                or may_appear(answer, forecast)
+            )
             return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
         if step.verdict is Verdict.NONE:
             sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))

@@ -26,6 +26,7 @@ from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.booleans import may_be_true, read_boolean
 from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
+from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.keywords import timeout_of
 from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
@@ -46,6 +47,7 @@ if TYPE_CHECKING:
 _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")
 _WITHOUT_PREVIEW = ("synchronize", "tempfile", "uri")
 _PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
+_NAME_IN_COMMAND = re.compile(r"(?<![\w/.@+-])\w[\w/.@+-]*")
 _MAX_READ_SECONDS = 30  # a command may wait for something that only the apply will bring about
 
 
@@ -85,7 +87,8 @@ class Previewer:
             if must_run or traits.is_read(task):
                 is_needed = traits.is_read(task) or task.register or task.notify
                 answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
-                return Preview(answer, changes=False, only_reads=True)
+                is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
+                return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
             if traits.always_runs(task, args) or _restarts(args):
                 return Preview(changes=True)
             if runs and row.ahead == "command" and unknown_in(args) is None and self._can_ask():
@@ -175,8 +178,21 @@ def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> boo
     if not row.name:  # what it reads is unknown, so only its arguments can tell
         return any(forecast.expected.writes(f"{path}/") for path in traits.paths_in(args))
     if row.text == "command":
-        args = {**args, "paths": _PATH_IN_COMMAND.findall(str(args.get("_raw_params") or args.get("cmd")))}
+        line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv"))
+        if forecast.expected.changes_named(set(_NAME_IN_COMMAND.findall(line))):
+            return True
+        args = {**args, "paths": _PATH_IN_COMMAND.findall(line)}
     return bool(traits.interfering_task(task, args, forecast.expected))
+
+
+def may_appear(answer: Result, forecast: Forecast) -> bool:
+    """Whether a read has found nothing, but an expected change of packages may bring what it looks for.
+
+    A plan does not know which files and users a package creates, or whether it asks for a reboot.
+    """
+    stat = answer.get("stat")
+    is_missing = (is_map(stat) and not stat.get("exists")) or answer.get("matched") == 0
+    return bool((is_missing or answer.get("rc") or answer.get("failed")) and forecast.expected.changes_kind("package"))
 
 
 def _restarts(args: ModuleOptions) -> bool:
