@@ -263,7 +263,9 @@ def drift_page(hosts, count, name="/etc/é"):
 
     parts = []
     document = {"hosts": {host: report(host) for host in hosts}, "totals": {"drifted": 1}, "accepted": False}
-    markdown.write_drift({**document, "not_in_inventory": []}, Output(parts.append, print, colour=True))
+    markdown.write_drift(
+        {**document, "not_in_inventory": [], "complete": True}, Output(parts.append, print, colour=True)
+    )
     return "".join(parts)
 
 
