@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Protocol
 
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
-from pyplay.ledger.projects import is_project_root, project_name, project_root
 from pyplay.ledger.store.sql import connect
 from pyplay.source.ownership import other_owner
 from pyplay.source.paths import LEDGER_PATH, directories_with_ledger, exists
+from pyplay.source.project_roots import is_project_root, project_name, project_root
 from pyplay.source.user_key import Key, ensure_key
 from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import dataclass

@@ -21,7 +21,6 @@ from pyplay.inventory.export import InventoryView
 from pyplay.inventory.load import load_inventory
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.locks import is_dead
-from pyplay.ledger.projects import project_name, project_root
 from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.definition.parse import parse_playsets
@@ -44,6 +43,7 @@ from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
 from pyplay.source import inputs
 from pyplay.source.diagnostic_text import escape
+from pyplay.source.project_roots import project_name, project_root
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.startup.dataclass import dataclass

@@ -20,10 +20,11 @@ from pyplay.ledger.location import (
 )
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.projects import check_project, project_name
+from pyplay.ledger.projects import check_project
 from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import printable
 from pyplay.run.console import write_err
+from pyplay.source.project_roots import project_name
 from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules

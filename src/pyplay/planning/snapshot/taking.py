@@ -16,13 +16,13 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.location import recording_in
-from pyplay.ledger.projects import project_name
 from pyplay.planning.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.planning.snapshot.replay import Replay
 from pyplay.planning.snapshot.reserve import Reserve
 from pyplay.playbook.action_table import traits_of
 from pyplay.source import inputs
 from pyplay.source.diagnostic_text import source_line
+from pyplay.source.project_roots import project_name
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
