@@ -30,6 +30,7 @@ nav:
       - guides/pull.md
       - guides/resume.md
       - guides/history.md
+      - guides/status.md
       - guides/plan.md
       - guides/pull-requests.md
       - guides/terraform.md

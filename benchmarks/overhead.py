@@ -3,6 +3,7 @@
     python benchmarks/overhead.py plan HOSTS     a plan, against `--check --diff`
     python benchmarks/overhead.py apply HOSTS    the apply of a saved plan, against a run
     python benchmarks/overhead.py ledger HOSTS   a run with `ledger = always`, against one without
+    python benchmarks/overhead.py log HOSTS      a run, against one that cannot write its log
     python benchmarks/overhead.py drift HOSTS    drift, against the run that made W1's files
 
 A first run makes the files and fills the ledger, so that the pairs change nothing. The order within a pair alternates.
@@ -31,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
 
 FIGURES = {"wall": "wall time", "cpu": "CPU time on the controller", "hosts_cpu": "CPU time on the hosts"}
-BASELINES = {"plan": "diff", "apply": "run", "ledger": "run"}
+BASELINES = {"plan": "diff", "apply": "run", "ledger": "run", "log": "unlogged"}
 
 
 class Project:
@@ -46,6 +47,8 @@ class Project:
         self._commands = {
             "run": ([*where, w1], answered(count)),
             "ledger": ([*where, w1], answered(count)),
+            "log": ([*where, w1], answered(count)),
+            "unlogged": ([*where, w1], answered(count)),
             "diff": (["--check", "--diff", *where, w1], answered(count)),
             "plan": (["plan", *where, w1], says(f"{count * times * 30} unchanged")),
             "save": (["plan", "-o", saved, *where, w1], says("Saved")),
@@ -63,6 +66,10 @@ class Project:
             Path(self._files["PYPLAY_LEDGER_URL"]).unlink(missing_ok=True)
         words, is_done = self._commands[name]
         environment = {**self._files, "PYPLAY_LEDGER": "always" if name == "ledger" else "apply"}
+        if name in ("log", "unlogged"):
+            environment["PYPLAY_LEDGER"] = "never"
+        if name == "unlogged":  # without a usable key, the progress is not logged either
+            environment |= {"PYPLAY_HISTORY": "false", "PYPLAY_KEY_FILE": os.devnull}
         figures, output = measure(Call([sys.executable, "-m", "pyplay", *words], environment), self._hosts)
         if not is_done(output):
             raise SystemExit(f"{name}: the work was not done:\n{output[-2000:]}")

@@ -1,4 +1,4 @@
-"""The demonstration behind `make demo`: `site.yml` twice on throw-away SSH hosts, then a plan, its apply, and drift.
+"""The demonstration behind `make demo`: `site.yml` twice on throw-away SSH hosts, then plan, apply, drift and status.
 
 python examples/demo.py [--dir .demo] [--hosts 3] [--cluster]
 
@@ -21,10 +21,11 @@ CHANGED = re.compile(r"^\S+\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+fai
 
 
 def pyplay(directory: Path, title: str, *words: str, code: int = 0) -> str:
-    """Run pyplay with its ledger and key in `directory`, show it, and return what was printed."""
+    """Run pyplay with its ledger, history and key in `directory`, show it, and return what was printed."""
     print(f"\n### {title}: pyplay {' '.join(words)}", flush=True)
     own = {
         "PYPLAY_LEDGER_URL": str(directory.resolve() / "ledger.db"),
+        "XDG_STATE_HOME": str(directory.resolve() / "state"),
         "PYPLAY_KEY": "a key for this demonstration only",
     }
     process = subprocess.Popen(
@@ -97,6 +98,7 @@ def main() -> None:
     if not again or any(figures != ("0", "0", "0") for figures in again):
         raise SystemExit("the second run changed something")
     print(f"The second run changed nothing on {len(again)} hosts. Their directories are under {options.dir}/.")
+    pyplay(options.dir, "how the hosts stand", "status", "-i", inventory, "--stale", "1d", "--exit-code")
 
 
 if __name__ == "__main__":

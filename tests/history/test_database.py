@@ -32,12 +32,36 @@ def test_old_runs_are_dropped_by_age_and_size(state, runs) -> None:
     assert ids(runs) == ["old"]
     large = {"Fail": {"a": {"status": "failed", "msg": os.urandom(30_000).hex()}}}
     for number in range(6):
-        record(state, f"large{number}", large, max_bytes=300_000)
+        record(state, f"large{number}", large, max_bytes=325_000)
     assert ids(runs) == ["large5", "large4", "large3"]
-    assert (state / "history.db").stat().st_size <= 300_000
+    assert (state / "history.db").stat().st_size <= 325_000
     record(state, "newest", large, max_bytes=1)
     assert ids(runs) == ["newest"]
     assert [path.read_text() for path in others] == ["mine", "mine"]
+
+
+def test_trimming_keeps_the_newest_run_of_each_host(state, runs) -> None:
+    record(state, "older", {"Ping": {"silent": "ok"}}, time.time() - 20 * DAY)
+    record(state, "silent", {"Ping": {"silent": "failed"}}, time.time() - 10 * DAY)
+    record(state, "new", OK, max_days=5)
+    assert ids(runs) == ["new", "silent"]
+    assert runs("show", "silent", "--json")["tasks"]
+    record(state, "newest", OK, max_bytes=1)
+    kept = runs("show", "silent", "--json")
+    assert (ids(runs), kept["tasks"], kept["totals"]["failed"]) == (["newest", "silent"], [], 1)
+
+
+def test_runs_are_deleted_all_or_none(state, runs) -> None:
+    for age, name in enumerate(["four", "three", "two", "one"], 1):
+        record(state, name, OK, time.time() - age * DAY)
+    running = begin(state, "running")
+    assert [runs("delete", "two", other).code for other in ("missing", "running")] == [1, 1]
+    running.discard()
+    assert "name the runs" in runs("delete").err
+    assert runs("delete", "two", "last").out == "Deleted run two.\nDeleted run four.\n"
+    assert [run["id"] for run in runs("--count", "1", "--json")] == ["three"]
+    assert runs("delete", "--before", "1h").code == 0
+    assert ids(runs) == ["three"]
 
 
 def test_twenty_runs_at_once_are_all_recorded(state, runs) -> None:
@@ -87,9 +111,9 @@ def test_a_killed_run_shows_the_loops_that_it_was_in(state, runs) -> None:
 def test_a_newer_schema_is_left_alone(state, runs) -> None:
     record(state, "first", OK)
     with closing(sqlite3.connect(state / "history.db")) as database:
-        database.execute("PRAGMA user_version = 3")
+        database.execute("PRAGMA user_version = 4")
     before = (state / "history.db").read_bytes()
-    with pytest.raises(AuthorError, match="has schema 3"):
+    with pytest.raises(AuthorError, match="has schema 4"):
         record(state, "second", OK)
     done = runs("list")
     assert (done.code, "upgrade pyplay" in done.err) == (1, True)
@@ -99,6 +123,10 @@ def test_a_newer_schema_is_left_alone(state, runs) -> None:
 def test_schema_1_gets_the_status_rescued_where_the_recap_proves_it(state, runs) -> None:
     record(state, "first", {"Probe": {host: {"status": "failed", "msg": "no"} for host in "ab"}})
     with closing(sqlite3.connect(state / "history.db")) as database, database:
+        for table in ("playbooks", "findings", "latest", "outbox", "sources"):
+            database.execute(f"DROP TABLE {table}")
+        for column in ("job", "is_own"):
+            database.execute(f"ALTER TABLE runs DROP COLUMN {column}")
         database.execute("PRAGMA user_version = 1")
         database.execute("UPDATE hosts SET rescued = 1, failed = (host = 'b')")
     failures = runs("show", "--json")["failures"]

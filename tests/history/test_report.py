@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 import stat
 
 import pytest
-from recorded_runs import record
+from recorded_runs import begin, record
+
+from pyplay.cli.edge import run_command
 
 MARKUP = "</script><img src=missing.png onerror=alert(1)><!--$title"
 DIFF = {"before": "port=80\n", "after": f"port=81 {MARKUP}\n"}
@@ -23,7 +26,7 @@ def browser():
 
 
 @pytest.fixture
-def open_report(browser, runs, tmp_path):
+def open_report(browser, state, tmp_path):
     """Open the last run's report. The page may load nothing else, and may cause no error or alert."""
     path, page, seen = tmp_path / "report.html", browser.new_page(), []
     page.set_default_timeout(120_000)
@@ -31,8 +34,8 @@ def open_report(browser, runs, tmp_path):
     for event in ("console", "pageerror", "dialog"):
         page.on(event, lambda what: seen.append(str(what)))
 
-    def open_(*words):
-        assert runs("report", "last", "-o", path, *words).code == 0
+    def open_(*words, command=("runs", "report", "last")):
+        assert run_command(["pyplay", *command, "-o", str(path), *words]) == 0
         page.goto(path.as_uri())
         return page
 
@@ -99,3 +102,36 @@ def test_diffs_are_in_the_file_only_on_request(state, runs, tmp_path) -> None:
     assert "port=81" in runs("report", "-o", "-", "--diff").out
     runs("report", "-o", path := tmp_path / "report.html")
     assert ("port=81" in path.read_text(), stat.S_IMODE(path.stat().st_mode)) == (False, 0o600)
+
+
+def test_a_report_says_what_is_left_to_do(state, open_report) -> None:
+    recorder = begin(state, "20260101-abc")
+    recorder.handler_changed("site.yml", "web1", "key", MARKUP, is_pending=True)
+    recorder.end("failed", 2)
+    (state / "checkpoints").mkdir()
+    (state / f"checkpoints/20260101-abc.{'0' * 16}.{'0' * 16}").write_text("a checkpoint")
+    text = open_report().inner_text("#unfinished")
+    assert [part in text for part in (MARKUP, "web1", "pyplay resume 20260101-abc")] == [True] * 3
+
+
+def test_click_through_the_fleet(state, open_report, tmp_path) -> None:
+    hosts = dict.fromkeys((f"web{number}" for number in range(60)), "ok")
+    record(state, "first", {"Task": hosts | {MARKUP: "changed"}}, job="javascript:alert(1)")
+    record(state, "second", {"Task": hosts | {MARKUP: "failed"}}, job="https://ci.example/7")
+    (inventory := tmp_path / "hosts.json").write_text(
+        json.dumps({"all": {"hosts": dict.fromkeys([*hosts, MARKUP, "new"])}})
+    )
+    page = open_report("-i", str(inventory), "--format", "html", command=["status"])
+    rows = page.locator("#fleet tbody tr")
+    assert (rows.count(), page.inner_text("#outcome")) == (50, "needs attention")
+    assert rows.first.inner_text().startswith(MARKUP)
+    assert rows.first.locator("button").evaluate_all("all => all.map(each => each.className)") == ["failed", "changed"]
+    assert rows.first.locator("a").get_attribute("href") == "https://ci.example/7"
+    page.click(".grid .changed")
+    assert (page.inner_text("#detail pre"), page.locator("#detail a, img").count()) == ("pyplay runs show first", 0)
+    page.click("#close")
+    page.select_option("#state", "never")
+    assert rows.first.inner_text().split() == ["new", "never", "never", "never"]
+    page.select_option("#state", "ok")
+    page.fill("#host", "WEB5")
+    assert page.inner_text("#count") == "11 of 62 rows"

@@ -24,7 +24,8 @@ def test_an_older_run_does_not_stand_in_for_one_that_cannot_be_resumed(site):
         assert "is still running" in site.refusal()
         process.kill()
         process.wait()
-        assert "was killed" in site.refusal()
+        site.resume("--discard")
+        assert "was killed, and has no checkpoint" in site.refusal()
     site.resume(old["id"])
     assert site.log() == {"a": ["old"]}
 

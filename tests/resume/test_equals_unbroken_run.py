@@ -6,11 +6,11 @@ import os
 import secrets
 
 import pytest
-from random_projects.broken_runs import check
+from random_projects.broken_runs import KINDS, check
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(2 * len(KINDS)))
 def test_seeded_examples(tmp_path, seed):
     check(seed, tmp_path)
 
@@ -18,4 +18,4 @@ def test_seeded_examples(tmp_path, seed):
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(int(os.environ.get("PYPLAY_RESUME_EXAMPLES", "60"))))
 def test_fresh_examples(tmp_path, number):
-    check(3 * secrets.randbelow(10**8) + number, tmp_path)
+    check(len(KINDS) * secrets.randbelow(10**8) + number, tmp_path)

@@ -16,29 +16,45 @@ from waiting import wait_until
 if TYPE_CHECKING:
     from collections.abc import Generator
 
+_INITDB = shutil.which("initdb") or max(Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
+_USER = "nobody" if os.geteuid() == 0 else None  # it refuses to run as root
+
 
 @contextmanager
 def server() -> Generator[str]:
     """Yield the URL of an empty database. Skips the test where there is no server or no psycopg."""
     pytest.importorskip("psycopg", reason="the extra `postgres` is not installed")
-    initdb = shutil.which("initdb") or max(Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
-    if initdb is None:
+    if _INITDB is None:
         pytest.skip("PostgreSQL is not installed")
-    user = "nobody" if os.geteuid() == 0 else None  # it refuses to run as root
     with tempfile.TemporaryDirectory(prefix="pyplay-pg-") as top:
-
-        def run(program: str, *words: str) -> None:
-            argv = [Path(initdb).with_name(program), "-D", f"{top}/data", *words]
-            subprocess.run(argv, user=user, cwd=top, check=True, stdout=subprocess.DEVNULL, timeout=120)
-
-        if user:
-            shutil.chown(top, user)
-        run("initdb", "-U", "test", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
-        run("pg_ctl", "-l", f"{top}/log", "-o", f"-k {top} -h '' -F", "-w", "start")
+        if _USER:
+            shutil.chown(top, _USER)
+        _run(top, "initdb", "-U", "test", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
+        _start(top)
         try:
             yield f"postgresql://test@/postgres?host={top}"
         finally:
-            run("pg_ctl", "-m", "immediate", "-w", "stop")
+            _run(top, "pg_ctl", "-m", "immediate", "-w", "stop")
+
+
+@contextmanager
+def stopped(url: str) -> Generator[None]:
+    """Within the block, the `server` at `url` is down."""
+    top = url.rpartition("=")[2]
+    _run(top, "pg_ctl", "-m", "fast", "-w", "stop")
+    try:
+        yield
+    finally:
+        _start(top)
+
+
+def _start(top: str) -> None:
+    _run(top, "pg_ctl", "-l", f"{top}/log", "-o", f"-k {top} -h '' -F", "-w", "start")
+
+
+def _run(top: str, program: str, *words: str) -> None:
+    argv = [Path(_INITDB or "").with_name(program), "-D", f"{top}/data", *words]
+    subprocess.run(argv, user=_USER, cwd=top, check=True, stdout=subprocess.DEVNULL, timeout=120)
 
 
 @contextmanager

@@ -8,15 +8,18 @@ from collections import Counter, defaultdict
 from pyplay.contract.events import HostEnd, HostStats, PlayStart, RunEnd, RunStart, Subject, TaskStart
 from pyplay.contract.messages import TaskResult
 from pyplay.history.database import store_journals
-from pyplay.history.recorder import HistoryRecorder, Keeping, RunHead
+from pyplay.history.recorder import HistoryRecorder, OutputRetention, RunHead
 
 
-def begin(state, run_id, began=None, playbook="site.yml", *, check_mode=False) -> HistoryRecorder:
+def begin(state, run_id, began=None, playbook="site.yml", *, check_mode=False, **more) -> HistoryRecorder:
     head = RunHead(
         id=run_id, kind="run", command=f"pyplay {playbook} -i hosts.ini --diff", playbooks=[playbook], directory="/ops",
         user="ada@desk", revision="4f1c9a7e" * 5, check_mode=check_mode, is_plan=False, began=began or time.time(),
+        **{"identities": [("/ops", playbook)], **more},
     )  # fmt: skip
-    recorder = HistoryRecorder(str(state), lambda: head, Keeping(failures=True, diffs=True, max_bytes=10**8), str)
+    recorder = HistoryRecorder(
+        str(state), lambda: head, OutputRetention(failures=True, diffs=True, max_bytes=10**8), str
+    )
     recorder.run_started(RunStart(playbooks=(playbook,)))
     recorder.play_started(PlayStart(name="Web servers"))
     return recorder

@@ -26,6 +26,8 @@ from pyplay.api.values import (
     PlanOutcome,
     ResumeOptions,
     RunOptions,
+    Status,
+    StatusOptions,
     Words,
 )
 from pyplay.contract.exit_codes import INTERRUPTED
@@ -62,6 +64,12 @@ def plan(playbooks: Paths, **options: Unpack[PlanOptions]) -> PlanOutcome:
 def apply(plan_file: Path, **options: Unpack[ApplyOptions]) -> Outcome:
     """Apply a saved plan. Raises Error."""
     return _outcome(*_call("apply", _plain("plan_file", plan_file, Path), options, ApplyOptions))
+
+
+def status(playbooks: Paths = "*", **options: Unpack[StatusOptions]) -> Status:
+    """Return how the inventory's hosts stand with `playbooks`, as `pyplay status` does. Raises Error."""
+    document = _call("status", playbooks, options, StatusOptions)[0]["document"]
+    return Status(document=document, **{name: document[name] for name in ("rows", "complete", "has_problems")})
 
 
 def _outcome(end: JsonObject, stdout: str, stderr: str) -> Outcome:

@@ -10,14 +10,16 @@ import json
 import os
 import sys
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.edge import run_guarded
 from pyplay.contract.events import Reporter
+from pyplay.diagnostics.errors import OptionsError
 from pyplay.planning import flow, plain_run
 from pyplay.planning.render.plan_text import PlanText
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import result_record
+from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
 from pyplay.startup.portable import allow_enough_open_files
 
@@ -74,8 +76,25 @@ class _Events(_Warnings):
 _STATUSES = ("ignored", "unreachable", "failed", "skipped", "changed")
 
 
+def _status(options: dict[str, Any], warnings: _Warnings) -> int:
+    from pyplay.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
+    from pyplay.history.status import StatusFilter  # noqa: PLC0415
+    from pyplay.run.fleet import status_of  # noqa: PLC0415
+
+    try:
+        stale_before = parse_time(options["stale"]) if "stale" in options else None
+    except ValueError as error:
+        raise OptionsError.of("usage", f"invalid value for stale: {error}") from None
+    wanted = StatusFilter(playbooks=options.pop("playbooks"), stale_before=stale_before)
+    project, _ = open_quietly(RunRequest.of(options), Caller(reporters=[warnings]))
+    warnings.send("end", code=0, document=status_of(project, wanted))
+    return 0
+
+
 def _serve(verb: str, descriptor: int) -> int:
     options = json.load(sys.stdin)
+    if verb == "status":
+        return _status(options, _Warnings(descriptor))
     if verb == "plan":
         warnings = _Warnings(descriptor)
         request = flow.PlanRequest(run=RunRequest.of(options), out=options.get("out"))

@@ -85,8 +85,32 @@ class PlanOutcome:
     has_work: bool
 
 
+@dataclass(frozen=True, kw_only=True)
+class Status:
+    """How the hosts stand. `document` is what `pyplay status --json` prints, and the other fields are parts of it."""
+
+    document: JsonObject = field(repr=False)
+    rows: Sequence[JsonObject] = field(repr=False)
+    complete: bool
+    has_problems: bool
+
+
+class StatusOptions(TypedDict, total=False):
+    """The options of `status`. `stale` is an age, such as `2d`."""
+
+    on_event: Callable[[Event], object]
+    cancel: threading.Event
+    cwd: Path
+    env: Mapping[str, str]
+    inventory: Paths
+    limit: str
+    stale: str
+    vault_password_file: Paths
+    vault_id: Words
+
+
 class CommonOptions(TypedDict, total=False):
-    """The options of every call. All but the first four are the command line's options of that name."""
+    """The options of all other calls. All but the first four are the command line's options of that name."""
 
     on_event: Callable[[Event], object]
     cancel: threading.Event

@@ -58,12 +58,17 @@ def _run(program: Program, argv: list[str]) -> int:
     if refused is not None:
         _print_error(refused)
         return 1
-    name = program.command or (arguments.pop(0) if arguments and arguments[0] in COMMANDS else "playbook")
+    name = program.command or (arguments.pop(0) if arguments and _is_command(arguments[0]) else "playbook")
     if not program.is_ansible and name == "playbook" and arguments:
         _check_misspelling(arguments[0])
     command: click.Command = importlib.import_module(COMMANDS[name]).command
     code = command.main(arguments, prog_name=program.usage_name(name), obj=program, standalone_mode=False)
     return code if isinstance(code, int) else 0
+
+
+def _is_command(word: str) -> bool:
+    """Whether the first word is a command. `pyplay status` ran a playbook of that name before there was the command."""
+    return word in COMMANDS and not (word == "status" and os.path.isfile(word))  # noqa: PTH113  # str paths
 
 
 def _check_misspelling(word: str) -> None:

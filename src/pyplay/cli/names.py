@@ -45,6 +45,7 @@ _TABLE = (  # columns: the command, its Ansible program, whether `cli.main` fork
     ("rollout", None, False),
     ("runs", None, False),
     ("show", None, False),
+    ("status", None, False),
     ("undo", None, False),
     ("vault", "ansible-vault", False),
     ("workspace", None, False),
@@ -57,7 +58,7 @@ COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 """Maps each subcommand to the module that defines its click `command`. The default subcommand is `playbook`."""
 
 _MAIN_GROUPS = {
-    "Run": ("playbook", "resume", "adhoc", "console", "pull", "runs", "init"),
+    "Run": ("playbook", "resume", "adhoc", "console", "pull", "runs", "status", "init"),
     "Plan and apply": ("plan", "show", "apply", "graph"),
     "Applied state": ("drift", "ledger", "workspace", "undo", "destroy"),
     "Roll out": ("playset", "rollout"),

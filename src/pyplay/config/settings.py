@@ -146,6 +146,9 @@ class Settings:
     workspace: str = own_setting("default", "The workspace of the ledger.")
     # the history of runs
     history: bool = own_setting(True, "Record runs, plans and applies for `pyplay runs`.")
+    history_url: str | None = own_setting(
+        None, "The team's history: postgresql://USER@HOST/DATABASE, or `ledger` for the ledger's database.", secret=True
+    )
     history_output: bool = own_setting(True, "Keep printed diffs and failure output in the history, encrypted.")
     history_max_days: int = own_setting(90, "Days after which a run is dropped from the history; 0 for no limit.")
     history_max_size: int = own_setting(200, "Megabytes above which the history drops its oldest runs; 0 for no limit.")
@@ -719,9 +722,10 @@ class Settings:
         return any(name.rpartition(".")[2] == "host_group_vars" for name in self.vars_plugins_enabled)
 
     def secret_texts(self) -> list[str]:
-        """Return the values that output must not show. Of the ledger's places, only a URL can hold a login."""
+        """Return the values that output must not show. Of a database's places, only a URL can hold a login."""
         texts = {row.name: getattr(self, row.name) for row in SETTINGS if row.secret}
-        return [text for name, text in texts.items() if text and (name != "ledger_url" or "://" in text)]
+        databases = ("ledger_url", "history_url")
+        return [text for name, text in texts.items() if text and (name not in databases or "://" in text)]
 
 
 SETTINGS = tuple(row for row in vars(Settings).values() if isinstance(row, Setting))

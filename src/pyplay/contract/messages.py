@@ -3,7 +3,7 @@
 The engine sends a `Round` to make some hosts run a task. A worker answers with an `ItemResult` for each finished loop
 item, and then one `TaskResult` per host.
 
-Checkpoints store both kinds of result by the position of their fields. A new field goes last, and needs a default.
+Checkpoints store results by the names of their fields. A field keeps its name, and a new one has a default.
 """
 
 from __future__ import annotations

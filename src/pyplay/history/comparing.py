@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.history.schema import STATUSES
+
 if TYPE_CHECKING:
     import sqlite3
 
     from pyplay.history.queries import Document, History
 
 _FIELDS = ("kind", "command", "directory", "user", "revision", "check_mode", "outcome", "exit_code")
-_BY_IMPORTANCE = ("unreachable", "failed", "interrupted", "rescued", "ignored", "changed", "ok", "skipped")
 _NOTABLE_SECONDS = 1.0
 _NOTABLE_RATIO = 1.5
 
@@ -49,7 +50,7 @@ def _by_address(history: History, run: sqlite3.Row) -> dict[str, Document]:
         merged["seconds"] = max(merged["seconds"], task["seconds"])
         for result in task["results"]:
             entry = merged["hosts"].setdefault(result["host"], {"status": result["status"], "resources": []})
-            entry["status"] = min(entry["status"], result["status"], key=_BY_IMPORTANCE.index)
+            entry["status"] = min(entry["status"], result["status"], key=STATUSES.index)
             names = (f"{resource['kind']} {resource['name']}" for resource in result.get("resources", ()))
             entry["resources"] = sorted({*entry["resources"], *names})
     return tasks

@@ -1,7 +1,10 @@
-"""The journal of one run: a file of JSON lines that holds the run until it is in the database.
+"""The log of one run: an append-only file of JSON lines.
 
 Each line is a list of entries, and an entry is a table's name followed by a row. The run holds a lock on the file, so a
-journal that is unlocked and has no `end` entry belongs to a run that was killed.
+log that is unlocked and has no `end` entry belongs to a run that was killed.
+
+The `PROGRESS` entries are encrypted, and only `resume` reads them. It gives the file a second name, so the log of a
+killed run stays after the history has imported it and has removed the first.
 """
 
 from __future__ import annotations
@@ -13,13 +16,23 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-_SUFFIX = ".v2.jsonl"
-_READABLE = (".v1.jsonl", _SUFFIX)  # version 2 adds the status `rescued`
+Tables = dict[str, list[list[Any]]]
+
+VERSION = 3
+"""Version 2 adds the status `rescued`. Version 3 adds the entries for `status` and for `resume`."""
+PROGRESS = "progress"
+_PROGRESS_LINE = f'[["{PROGRESS}",'.encode()
+_READABLE = tuple(f".v{version}.jsonl" for version in range(1, VERSION + 1))
 
 
 def journal_directory(state: str) -> Path:
     """Return the directory of the journals below the state directory `state`."""
     return Path(state, "history-journals")
+
+
+def journal_path(state: str, run_id: str) -> Path:
+    """Return where the log of a new run waits for the history."""
+    return journal_directory(state) / f"{run_id}{_READABLE[-1]}"
 
 
 def journal_paths(state: str) -> list[Path]:
@@ -31,10 +44,10 @@ def journal_paths(state: str) -> list[Path]:
 
 
 class JournalFile:
-    """Writes the journal of the run `run_id`. After the first error, which is kept in `error`, it writes nothing."""
+    """Writes a log at `path`. After the first error, which is kept in `error`, it writes nothing."""
 
-    def __init__(self, state: str, run_id: str) -> None:
-        self._state, self._path = state, journal_directory(state) / f"{run_id}{_SUFFIX}"
+    def __init__(self, path: Path) -> None:
+        self._path = path
         self._file: int | None = None
         self._entries: list[tuple[Any, ...]] = []
         self.error: OSError | None = None
@@ -57,9 +70,20 @@ class JournalFile:
         except OSError as error:
             self.error = error
 
+    def add_progress(self, *row: Any) -> None:
+        """Write a `PROGRESS` entry at once. It gets a line of its own, which the history need not parse."""
+        self.flush()
+        self.add(PROGRESS, *row)
+        self.flush()
+
+    def link(self, path: Path) -> None:
+        """Give the file the second name `path`. Raises OSError."""
+        self.flush()
+        _make_directory_for(path)
+        os.link(self._path, path)
+
     def _create(self) -> int:
-        Path(self._state).mkdir(mode=0o700, parents=True, exist_ok=True)
-        self._path.parent.mkdir(mode=0o700, exist_ok=True)
+        _make_directory_for(self._path)
         file = os.open(self._path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, 0o600)
         with suppress(OSError):  # without locks, a running run is listed as killed
             fcntl.flock(file, fcntl.LOCK_EX)
@@ -81,6 +105,12 @@ class JournalFile:
             os.close(file)
 
 
+def _make_directory_for(path: Path) -> None:
+    """Create the state directory and the one of `path` below it, both for the user alone."""
+    path.parent.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    path.parent.mkdir(mode=0o700, exist_ok=True)
+
+
 def is_open(path: Path) -> bool:
     """Whether a run is still writing the journal at `path`, or is about to."""
     try:
@@ -93,11 +123,17 @@ def is_open(path: Path) -> bool:
     return False
 
 
-def read_journal(path: Path) -> dict[str, list[list[Any]]]:
-    """Return the rows of a journal by table, up to the first line that is incomplete."""
-    tables: dict[str, list[list[Any]]] = {}
+def read_journal(path: Path) -> Tables:
+    """Return the history's rows by table, up to the first line that is incomplete."""
+    tables: Tables = {}
     with suppress(FileNotFoundError, ValueError, TypeError), path.open("rb") as file:
         for line in file:
-            for table, *row in json.loads(line):
-                tables.setdefault(table, []).append(row)
+            if not line.startswith(_PROGRESS_LINE):
+                for table, *row in json.loads(line):
+                    tables.setdefault(table, []).append(row)
     return tables
+
+
+def progress_rows(log: bytes) -> list[list[Any]]:
+    """Return the `PROGRESS` rows of a log, without a last line that was cut off. Raises ValueError."""
+    return [json.loads(line)[0][1:] for line in log.split(b"\n")[:-1] if line.startswith(_PROGRESS_LINE)]

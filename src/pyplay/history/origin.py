@@ -1,19 +1,73 @@
-"""Where a run came from: its command line and its git revision."""
+"""Where a run came from and went: its command line, git revision, CI job, playbooks and hosts."""
 
 from __future__ import annotations
 
+import hashlib
+import os
 import re
 import shlex
+from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.source.project_roots import project_name, project_root
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
-    from pathlib import Path
+
+    from pyplay.config.settings import Settings
+    from pyplay.inventory.model import Inventory
 
 _SHORT = {"extra_vars": "-e", "inventory": "-i", "module_args": "-a", "module_name": "-m"}
 _WITHOUT_VALUE = frozenset({"extra_vars", "module_args", "ssh_common_args", "ssh_extra_args"})
 _NOT_OPTIONS = frozenset({"playbooks", "pattern", "planning", "only_shown"})
 _REVISION = re.compile(r"[0-9a-f]{40,64}")
+_LOGIN = re.compile(r"(?<=://)[^/]*@|\b(\w*password|user)=[^&]*")
+_CI_SYSTEMS = (  # columns: the variable with the actor, and the job's URL
+    ("GITHUB_ACTOR", "{GITHUB_SERVER_URL}/{GITHUB_REPOSITORY}/actions/runs/{GITHUB_RUN_ID}"),
+    ("GITLAB_USER_LOGIN", "{CI_JOB_URL}"),
+    ("BUILDKITE_BUILD_CREATOR", "{BUILDKITE_BUILD_URL}"),
+    ("CIRCLE_USERNAME", "{CIRCLE_BUILD_URL}"),
+    ("BUILD_USER_ID", "{BUILD_URL}"),  # Jenkins
+)
+
+
+def ci_job(environ: Mapping[str, str]) -> tuple[str, str]:
+    """Return who has started the CI job that has this environment, and its URL. What is unknown is empty."""
+    for actor, url in _CI_SYSTEMS:
+        with suppress(KeyError):
+            return environ.get(actor, ""), url.format_map(environ)
+    return "", ""
+
+
+def playbook_identity(path: str) -> tuple[str, str]:
+    """Return the name of a playbook's project, and its path within that. Both are the same in every checkout."""
+    absolute = Path(os.path.abspath(path))  # noqa: PTH100  # a playbook that is a link keeps its own name
+    directory = Path(os.path.realpath(absolute.parent))
+    root = project_root(directory)
+    return project_name(root), str(directory.relative_to(root) / absolute.name)
+
+
+def address_of(inventory: Inventory, host: str) -> str:
+    """Return a digest of the `ansible_host` that the inventory gives `host`, or "" if it gives none."""
+    known = inventory.hosts.get(host)
+    address = known.vars.get("ansible_host") if known else None
+    return _digest(str(address))[:8] if address else ""
+
+
+def shared_url(settings: Settings) -> str:
+    """Return the URL that the setting `history_url` stands for, or "" if there is none."""
+    return (settings.ledger_url if settings.history_url == "ledger" else settings.history_url) or ""
+
+
+def destination_of(settings: Settings) -> str:
+    """Return what identifies the shared history, if any, in local files. A new login does not change it."""
+    return _digest(_LOGIN.sub("", shared_url(settings))) if settings.history_url else ""
+
+
+def _digest(text: str) -> str:
+    """Return a digest that stands for `text` in the history."""
+    return hashlib.blake2s(text.encode("utf-8", "surrogatepass"), digest_size=8).hexdigest()
 
 
 def command_line(words: Sequence[str], options: Mapping[str, Any]) -> str:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import time
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from itertools import islice
@@ -12,8 +14,10 @@ from statistics import median
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.history.database import COUNTS, reading
+from pyplay.history.database import reading
+from pyplay.history.findings import HANDLER
 from pyplay.history.outputs import Outputs
+from pyplay.history.schema import COUNTS
 from pyplay.report.shown import one_line
 from pyplay.source.state import state_directory
 from pyplay.startup.dataclass import dataclass
@@ -24,12 +28,24 @@ if TYPE_CHECKING:
 
 Document = dict[str, Any]
 
-OUTCOMES = ("ok", "failed", "interrupted", "killed", "error", "declined", "running")
+_AGE = re.compile(r"(\d{1,9}(?:\.\d+)?) ?([smhdw])")
+_UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
 _FAILURES = ("failed", "unreachable", "rescued", "ignored", "interrupted")
 _SLOWEST = 10
 _MIN_SLOW_SECONDS = 0.01
 _USUAL_RUNS = 10
 _SHOWN_MATCHES = 5
+
+
+def parse_time(text: str) -> float:
+    """Return an age, such as `2d`, or a local date in seconds since the epoch. Raises ValueError."""
+    if age := _AGE.fullmatch(text):
+        return time.time() - float(age[1]) * _UNIT_SECONDS[age[2]]
+    try:
+        return datetime.fromisoformat(text).timestamp()
+    except (ValueError, OverflowError):
+        message = f"expected an age such as 12h or 7d, or a time such as 2026-01-31 or 2026-01-31T22:00, not '{text}'"
+        raise ValueError(message) from None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -47,7 +63,7 @@ class RunFilter:
 
 
 class History:
-    """Answers questions from an open `database`."""
+    """Answers questions from an open `database`. A check for drift is there for `status`, and is not listed."""
 
     def __init__(self, database: sqlite3.Connection) -> None:
         self._database = database
@@ -59,7 +75,8 @@ class History:
         """Return the run `name`: an id, a unique start or end of one, `last` or `last~N`. Raises AuthorError."""
         word, _, back = name.partition("~")
         if word == "last" and (name == word or (back.isdecimal() and len(back) < 10)):
-            runs = self._rows("SELECT * FROM runs ORDER BY began DESC LIMIT 1 OFFSET ?", int(back or 0))
+            query = "SELECT * FROM runs WHERE is_own AND kind != 'drift' ORDER BY began DESC LIMIT 1 OFFSET ?"
+            runs = self._rows(query, int(back or 0))
         else:
             runs = [
                 run
@@ -88,7 +105,8 @@ class History:
 
     def _between(self, wanted: RunFilter) -> list[sqlite3.Row]:
         query = (
-            "SELECT * FROM runs WHERE began >= coalesce(?, began) AND began <= coalesce(?, began) ORDER BY began DESC"
+            "SELECT * FROM runs WHERE began >= coalesce(?, began) AND began <= coalesce(?, began) "
+            "AND kind != 'drift' ORDER BY began DESC"
         )
         return self._rows(query, wanted.since, wanted.until)
 
@@ -114,6 +132,7 @@ class History:
             "playbooks": json.loads(run["playbooks"]),
             **{key: run[key] for key in ("directory", "user")},
             "revision": run["revision"] or None,
+            "job_url": run["job"] or None,
             "check_mode": bool(run["check_mode"]),
             "began": _timestamp(run["began"]),
             "seconds": round(run["ended"] - run["began"], 3),
@@ -172,6 +191,8 @@ class History:
             **self.head(run),
             "error": error and error["failure"],
             "recap": self.recap(run),
+            "resume_command": None,  # for the caller, who knows the checkpoints
+            "pending_handlers": self._pending_handlers(run),
             "failures": [_named(task) | result for task, result in results if result["status"] in _FAILURES],
             "changes": [_named(task) | result for task, result in results if "predicted" in result],
             "slowest": [
@@ -181,6 +202,14 @@ class History:
             ],
             "tasks": tasks,
         }
+
+    def _pending_handlers(self, run: sqlite3.Row) -> dict[str, list[str]]:
+        """Return the hosts on which each handler was pending when the run ended."""
+        query = "SELECT DISTINCT result, host FROM findings WHERE run = ? AND aspect GLOB ? AND number ORDER BY 1, 2"
+        hosts: dict[str, list[str]] = {}
+        for name, host in self._rows(query, run["run"], HANDLER + "*"):
+            hosts.setdefault(name, []).append(host)
+        return hosts
 
     def _usual_seconds(self, run: sqlite3.Row) -> dict[str, float]:
         """Return by address the median time of each task on its slowest host, over earlier runs of the same kind."""
@@ -231,6 +260,15 @@ class History:
                     }
 
 
+def known_runs(after: str) -> set[str]:
+    """Return the ids of the runs that follow the run `after`, as far as the history can be read."""
+    try:
+        with reading(state_directory(os.environ)) as database:
+            return {run_id for (run_id,) in database.execute("SELECT id FROM runs WHERE id > ?", (after,))}
+    except AuthorError:
+        return set()
+
+
 def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
     """Return for each of `hosts` the newest run after `run_id` that changed it, or None if that run is not known."""
     query = "SELECT host, max(id) FROM runs JOIN changes USING (run) WHERE id > ? AND NOT predicted GROUP BY host"
@@ -261,7 +299,7 @@ def last_unfinished(directory: str) -> UnfinishedRun | None:
     query = (
         "SELECT id, kind, outcome, command FROM runs WHERE directory = ? AND kind IN ('run', 'resume', 'apply') "
         "AND NOT check_mode AND outcome NOT IN ('ok', 'declined') AND (kind, outcome) != ('resume', 'error') "
-        "ORDER BY id DESC"
+        "AND is_own ORDER BY id DESC"
     )
     try:
         with reading(state_directory(os.environ)) as database:

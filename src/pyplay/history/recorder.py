@@ -1,4 +1,8 @@
-"""The reporter that writes a run into its journal."""
+"""The reporter that writes a run into its log.
+
+Tasks and results are numbered in the order of their arrival, and other entries refer to them by those numbers. Every
+name is masked and escaped here, so readers can print it as it is. Failure output and diffs are encrypted.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +12,7 @@ from time import time
 from typing import TYPE_CHECKING
 
 from pyplay.contract.events import Reporter
-from pyplay.history.journal import JournalFile
+from pyplay.history.journal import JournalFile, journal_path
 from pyplay.report.diffs import diff_text
 from pyplay.report.failures import failure_reason
 from pyplay.report.lines import item_label
@@ -34,7 +38,16 @@ _CREDENTIALS = re.compile(r"(?<=://)[^/@\s]+@")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunHead:
-    """What is known about a run when it begins."""
+    """What is known about a run when it begins.
+
+    Attributes:
+        identities: For each of the `playbooks`, its `origin.playbook_identity`.
+        is_whole: Whether no option leaves out tasks.
+        job: The URL of the CI job.
+        own_name: In a `pull`, the name under which others know this machine.
+        destination: Identifies the shared history that is to get the run.
+        address_of: Returns the `origin.address_of` a host.
+    """
 
     id: str
     kind: str
@@ -46,10 +59,16 @@ class RunHead:
     check_mode: bool
     is_plan: bool
     began: float
+    identities: Sequence[tuple[str, str]] = ()
+    is_whole: bool = True
+    job: str = ""
+    own_name: str = ""
+    destination: str = ""
+    address_of: Callable[[str], str] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Keeping:
+class OutputRetention:
     """Which output of a run is kept: its `failures` and `diffs`, up to `max_bytes` for all of them."""
 
     failures: bool
@@ -65,9 +84,9 @@ class HistoryRecorder(Reporter):
     """
 
     def __init__(
-        self, state: str, describe: Callable[[], RunHead], keeping: Keeping, mask: Callable[[str], str]
+        self, state: str, describe: Callable[[], RunHead], retention: OutputRetention, mask: Callable[[str], str]
     ) -> None:
-        self._state, self._describe, self._keeping, self._mask = state, describe, keeping, mask
+        self._state, self._describe, self._retention, self._mask = state, describe, retention, mask
         self._started: _StartedRun | None = None
         self._play = ""
         self._tasks: dict[tuple[int, int], int] = {}  # by the ids of the play and the task
@@ -75,18 +94,34 @@ class HistoryRecorder(Reporter):
         self._task_count = self._result_count = 0
         self._free_since: dict[str, float] = {}  # when each host's last task ended
         self._texts: dict[tuple[str, int], dict[str, str]] = {}  # the output so far, by host and task
-        self._room = keeping.max_bytes
+        self._room = retention.max_bytes  # what is left for further output
+        self._playbook: str | None = None
+        self._members: set[str] = set()  # the hosts that have begun that playbook
+        self._known_hosts: set[str] = set()  # those whose address is in the log
 
     @property
     def _run(self) -> _StartedRun:
         if self._started is None:
             head = self._describe()
-            self._started = _StartedRun(head, JournalFile(self._state, head.id))
-            playbooks = json.dumps([self._name(path) for path in head.playbooks])
-            command, directory, user = map(self._name, (head.command, head.directory, head.user))
-            row = head.id, head.kind, command, playbooks, directory, user, head.revision
-            self._started.journal.add("run", *row, head.check_mode or head.is_plan, head.began)
+            self._started = _StartedRun(head, JournalFile(journal_path(self._state, head.id)))
+            self._add_head(head)
         return self._started
+
+    @property
+    def journal(self) -> JournalFile:
+        """The run's log."""
+        return self._run.journal
+
+    def _add_head(self, head: RunHead) -> None:
+        playbooks = json.dumps([self._name(path) for path in head.playbooks])
+        command, directory, user = map(self._name, (head.command, head.directory, head.user))
+        row = head.id, head.kind, command, playbooks, directory, user, head.revision
+        self.journal.add("run", *row, head.check_mode or head.is_plan, head.began)
+        self.journal.add("scope", head.is_whole, self._name(head.job), self._name(head.own_name))
+        for path, identity in zip(head.playbooks, head.identities, strict=False):
+            self.journal.add("playbooks", *map(self._name, (path, *identity)))
+        if head.destination:
+            self.journal.add("share", head.destination)
 
     def run_started(self, event: RunStart) -> None:
         """Create the journal."""
@@ -94,8 +129,42 @@ class HistoryRecorder(Reporter):
         self._run.journal.flush()
 
     def play_started(self, play: PlayStart) -> None:
-        """Note the play's name."""
+        """Note the play's name, and where its hosts are."""
         self._play = self._name(play.name)
+        self._add_addresses(play.hosts)
+
+    def _add_addresses(self, hosts: Sequence[str]) -> None:
+        address_of = self._run.head.address_of
+        for host in hosts:
+            if address_of and host not in self._known_hosts and (address := address_of(host)):
+                self.journal.add("addresses", self._name(host), address)
+        self._known_hosts.update(hosts)
+
+    def hosts_began(self, playbook: str, hosts: Iterable[str]) -> None:
+        """Record that `hosts` begin a play of `playbook`, to which the following results belong."""
+        name = self._name(playbook)
+        if playbook != self._playbook:
+            self._playbook, self._members = playbook, set()
+            self.journal.add("starts", name, self._result_count)
+        for host in hosts:
+            if host not in self._members:
+                self._members.add(host)
+                self.journal.add("members", name, self._name(host))
+
+    def handler_changed(self, playbook: str, host: str, key: str, name: str, *, is_pending: bool) -> None:
+        """Record that a handler is pending on `host`, or is no longer."""
+        self.journal.add("handlers", *map(self._name, (playbook, host, key, name)), is_pending)
+
+    def concluded(self, unfinished: Iterable[str]) -> None:
+        """Record that all hosts but the `unfinished` ones have come to the end of the run."""
+        self.journal.add("concluded")
+        for host in unfinished:
+            self.journal.add("unfinished", self._name(host))
+
+    def drift_found(self, host: str, result: str, resources: int) -> None:
+        """Record how a check for drift has ended on `host`, and the number of `resources` that have drifted."""
+        self._add_addresses([host])
+        self.journal.add("drift", self._name(host), result, resources)
 
     def task_started(self, task: TaskStart) -> None:
         """Record a task. All batches of a play share one record."""
@@ -167,11 +236,11 @@ class HistoryRecorder(Reporter):
         """Keep the failure output of `ended`, or its diff if `failure_prefix` is None."""
         if ended.private or self._room <= 0:
             return
-        values, keeping = ended.result, self._keeping
-        if failure_prefix is not None and keeping.failures:
+        values, retention = ended.result, self._retention
+        if failure_prefix is not None and retention.failures:
             part, text = "failure", f"{failure_prefix}{_failure_text(values, action)}\n"
-        elif failure_prefix is None and keeping.diffs and ended.diff and values.get("changed") and values.get("diff"):
-            part, text = "diff", diff_text(values["diff"], context=keeping.diff_context)
+        elif failure_prefix is None and retention.diffs and ended.diff and values.get("changed") and values.get("diff"):
+            part, text = "diff", diff_text(values["diff"], context=retention.diff_context)
         else:
             return
         texts = self._texts.setdefault((ended.host, ended.task_id), {})
@@ -220,7 +289,7 @@ class HistoryRecorder(Reporter):
     def end(self, outcome: str, exit_code: int | None, *, summary: str = "", error: str = "") -> OSError | None:
         """Complete the journal. `error` is the message that ended the run. Return why writing failed, if it did."""
         journal = self._run.journal
-        if error and self._keeping.max_bytes:
+        if error and self._retention.max_bytes:
             self._add_output(0, {"failure": error})
         journal.add("end", time(), outcome, exit_code, summary)
         journal.close()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from pyplay.history.database import COUNTS
+from pyplay.history.schema import COUNTS
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
@@ -32,7 +32,7 @@ def list_lines(runs: Sequence[Document], paint: Paint) -> Iterator[str]:
     rows = [
         (
             run["id"],
-            _local_time(run["began"]),
+            local_time(run["began"]),
             run["outcome"],
             _duration(run["seconds"]),
             str(run["hosts"]),
@@ -41,7 +41,7 @@ def list_lines(runs: Sequence[Document], paint: Paint) -> Iterator[str]:
         )
         for run in runs
     ]
-    lines = _table([("RUN", "BEGAN", "OUTCOME", "TIME", "HOSTS", "CHANGED", "COMMAND"), *rows])
+    lines = table([("RUN", "BEGAN", "OUTCOME", "TIME", "HOSTS", "CHANGED", "COMMAND"), *rows])
     yield next(lines)
     for line, run in zip(lines, runs, strict=True):
         yield line.replace(run["outcome"], _painted(run["outcome"], paint), 1)
@@ -61,14 +61,18 @@ def show_lines(run: Document, paint: Paint) -> Iterator[str]:
         ("directory", run["directory"]),
         ("revision", run["revision"]),
         ("user", run["user"]),
-        ("began", f"{_local_time(run['began'])}, took {_duration(run['seconds'])}"),
+        ("job", run["job_url"]),
+        ("began", f"{local_time(run['began'])}, took {_duration(run['seconds'])}"),
         ("summary", run["summary"]),
+        ("to go on", run["resume_command"]),
     )
-    yield from _indent(_table([fact for fact in facts if fact[1]]))
+    yield from _indent(table([fact for fact in facts if fact[1]]))
     yield from _section("Error", (run["error"] or "").splitlines())
     yield from _section("Failures", _failure_lines(run["failures"], paint))
+    pending = (f"{name}  [{_hosts(hosts)}]" for name, hosts in run["pending_handlers"].items())
+    yield from _section("Pending handlers", pending)
     yield from _section("May change" if run["check_mode"] else "Changed", _change_lines(run))
-    yield from _section("Slowest tasks", _table([_slow_row(task) for task in run["slowest"]]))
+    yield from _section("Slowest tasks", table([_slow_row(task) for task in run["slowest"]]))
     yield from _section("Recap", _recap_lines(run))
 
 
@@ -112,14 +116,14 @@ def _recap_lines(run: Document) -> Iterator[str]:
     hosts = sorted(recap, key=lambda host: not (recap[host]["failed"] or recap[host]["unreachable"]))
     rows = [(host, recap[host]) for host in hosts[:_RECAP_HOSTS]]
     rows += [(f"all {len(hosts)} hosts", run["totals"])] if len(hosts) > _RECAP_HOSTS else []
-    return _table([(host, *(f"{name}={counts[name]}" for name in COUNTS)) for host, counts in rows])
+    return table([(host, *(f"{name}={counts[name]}" for name in COUNTS)) for host, counts in rows])
 
 
 def diff_lines(difference: Document) -> Iterator[str]:
     """Yield what `compare` has found."""
     old, new = difference["from"], difference["to"]
     for sign, run in (("-", old), ("+", new)):
-        yield f"{sign} {run['id']}  {_local_time(run['began'])}  {run['outcome']}, took {_duration(run['seconds'])}"
+        yield f"{sign} {run['id']}  {local_time(run['began'])}  {run['outcome']}, took {_duration(run['seconds'])}"
     fields = [
         (field, " -> ".join("none" if run[field] is None else str(run[field]) for run in (old, new)))
         for field in difference["differs"]
@@ -131,9 +135,9 @@ def diff_lines(difference: Document) -> Iterator[str]:
     results = (f"{task}  [{_hosts(hosts)}]: {before} -> {after}" for (_, task, before, after), hosts in groups.items())
     times = [(f"{_duration(row['from'])} -> {_duration(row['to'])}", row["task"]) for row in difference["times"]]
     lines = [
-        *_section("Run", _table([field for field in fields if field[1]])),
+        *_section("Run", table([field for field in fields if field[1]])),
         *_section("Results", results),
-        *_section("Times", _table(times)),
+        *_section("Times", table(times)),
     ]
     yield from lines or ("", "No differences.")
 
@@ -148,7 +152,7 @@ def change_lines(changes: Sequence[Document]) -> Iterator[str]:
     """Yield a table of changes."""
     rows = [
         (
-            _local_time(change["time"]),
+            local_time(change["time"]),
             change["host"],
             change["user"],
             change["run"],
@@ -158,7 +162,7 @@ def change_lines(changes: Sequence[Document]) -> Iterator[str]:
         )
         for change in changes
     ]
-    return _table([("TIME", "HOST", "USER", "RUN", "REVISION", "RESOURCE", "TASK"), *rows])
+    return table([("TIME", "HOST", "USER", "RUN", "REVISION", "RESOURCE", "TASK"), *rows])
 
 
 def _section(title: str, lines: Iterable[str]) -> list[str]:
@@ -170,7 +174,8 @@ def _indent(lines: Iterable[str], width: int = 2) -> Iterator[str]:
     return (" " * width + line for line in lines)
 
 
-def _table(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+def table(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+    """Yield `rows` in aligned columns."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
         yield "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True) if width).rstrip()
@@ -184,7 +189,8 @@ def _painted(status: str, paint: Paint) -> str:
     return paint(status, _COLOURS.get(status, "error"))
 
 
-def _local_time(timestamp: str) -> str:
+def local_time(timestamp: str) -> str:
+    """Return a time of a document in the user's time zone."""
     return f"{datetime.fromisoformat(timestamp).astimezone():%Y-%m-%d %H:%M:%S}"
 
 

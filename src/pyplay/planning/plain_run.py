@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from pyplay.engine.run import LoadedPlaybook
+    from pyplay.resume.pending_files import HandlersOfApplies
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
@@ -31,7 +32,9 @@ def run(request: RunRequest, caller: Caller) -> int:
 
 def _run(project: Project, console: Console) -> int:
     playbooks = load(project)
-    return run_loaded(project, console, playbooks, partial(tracked, project, console, playbooks))
+    return run_loaded(
+        project, console, playbooks, partial(tracked, project, console, playbooks, handlers_of_applies(project))
+    )
 
 
 def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], tracking: Tracking) -> int:
@@ -54,8 +57,19 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
 
 def mode_of(project: Project) -> Callable[[], RunMode]:
     """Return the mode of a run that records nothing. Beside a ledger, it protects resources."""
-    settings = project.settings
-    starts = (".", *project.request.playbooks[:1])
-    if settings.ledger == "never" or not (settings.ledger_url or any(map(directories_with_ledger, starts))):
-        return plain_mode
-    return partial(guard_mode, tuple(project.request.playbooks))
+    return partial(guard_mode, tuple(project.request.playbooks)) if has_ledger(project) else plain_mode
+
+
+def has_ledger(project: Project) -> bool:
+    """Whether the project uses a ledger that may exist. This does not open it."""
+    settings, starts = project.settings, (".", *project.request.playbooks[:1])
+    return settings.ledger != "never" and bool(settings.ledger_url or any(map(directories_with_ledger, starts)))
+
+
+def handlers_of_applies(project: Project) -> HandlersOfApplies | None:
+    """Return the handlers that applies have left pending, if there is a ledger."""
+    if not has_ledger(project):
+        return None
+    from pyplay.planning.record.handlers_of_applies import LedgerHandlers  # noqa: PLC0415  # only beside a ledger
+
+    return LedgerHandlers(project)

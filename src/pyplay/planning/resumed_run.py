@@ -7,15 +7,16 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError
-from pyplay.history.queries import later_changes
 from pyplay.planning.file.overrides import absolute, request_of
+from pyplay.planning.later_changes import risks_of_later_runs
 from pyplay.planning.loading import load
 from pyplay.planning.modes import plain_mode
-from pyplay.planning.plain_run import run_loaded
+from pyplay.planning.plain_run import handlers_of_applies, run_loaded
 from pyplay.resume import checkpoint_files, routes
 from pyplay.resume.checkpoint import open_file
 from pyplay.resume.configuration import restore
 from pyplay.resume.fingerprints import environment_digests
+from pyplay.resume.model import Checkpoint, Stop
 from pyplay.resume.rehearsal import Findings, Rehearsal
 from pyplay.resume.replay import Choices, Replay
 from pyplay.resume.stopped_runs import find
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Iterator, Mapping, Sequence
 
     from pyplay.engine.context import RunContext
-    from pyplay.resume.checkpoint import Checkpoint, CheckpointFile
+    from pyplay.resume.checkpoint import CheckpointFile
     from pyplay.resume.configuration import Restored
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -87,7 +88,10 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
         playbooks = load(project)
         choices = Choices(start=request.start, limit=limit, done=done, is_confirmed=request.is_confirmed)
         rehearsal = _rehearse(project, file.checkpoint(project.vault), choices)
-        risks = [*_other_surroundings(request, file, restored, rehearsal), *_later_changes(file, rehearsal)]
+        risks = [
+            *_other_surroundings(request, file, restored, rehearsal),
+            *risks_of_later_runs(project, _stopped_in(file, rehearsal)),
+        ]
         risks += rehearsal.risks.lines()
         notes = [*rehearsal.notes.lines(), *_kept_settings(request, restored)]
         lines = [*risks, *rehearsal.edits.lines(), *notes]
@@ -96,6 +100,8 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
             console.write(project.secrets.mask(_outlook(file, rehearsal, lines, must_ask=must_ask)))
             return 0
         _decide(request, file, lines, console, must_ask=must_ask)
+    if checkpoint.was_killed:
+        checkpoint = _with_later_hosts(checkpoint, rehearsal, file.run_id)
     loops = frozenset(rehearsal.unclear_loops)
     choices = replace(choices, start=rehearsal.start, answers=rehearsal.answers, confirmed_loops=loops)
 
@@ -103,7 +109,7 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
     def replaying(context: RunContext) -> Generator[RunContext]:
         replay = Replay(project, playbooks, context, checkpoint, choices)
         file.claim()
-        with concluding(replay, console):
+        with concluding(replay, console, handlers_of_applies(project), checkpoint):
             yield replay.engine_context()
 
     console.remark(f"Resuming run {file.run_id} of {', '.join(project.request.playbooks)}")
@@ -161,6 +167,12 @@ def _other_surroundings(
             f"and loop positions; it would go on with those of now (inventory: {sources}; "
             f"configuration file: {project.settings.config_file or 'none'})"
         )
+    steps = (step for host, steps in checkpoint.steps.items() if not rehearsal.is_held(host) for step in steps)
+    if checkpoint.was_killed or any(step.unchanged_since for step in steps):
+        yield (
+            "the run was killed: its commands may still be running, "
+            "and edits to its variables, finished loops and addresses are not noticed"
+        )
     for name in restored.lost if restored else ():
         if not (request.overrides.get(name) or file.options.get(name)):
             yield f"the setting {name} held a password, so it was not stored, and it has another value now"
@@ -179,19 +191,21 @@ def _other_surroundings(
     yield from moved.lines()
 
 
-def _later_changes(file: CheckpointFile, rehearsal: Rehearsal) -> list[str]:
-    """Return what other runs may have done to the hosts that go on."""
-    hosts_by_run: dict[str, list[str]] = {}
-    for host, cursor in rehearsal.cursors.items():
-        if (cursor.stop or cursor.is_live) and not rehearsal.is_held(host):
-            hosts_by_run.setdefault(cursor.stop.run if cursor.stop else file.run_id, []).append(host)
-    changed = Findings()
-    for run_id, hosts in hosts_by_run.items():
-        if (later := later_changes(run_id, hosts)) is None:
-            return ["the history does not have this run, so it is unknown whether later runs have changed its hosts"]
-        for host, later_run in later.items():
-            changed.add(host, f"was changed by the later run {later_run}")
-    return changed.lines()
+def _stopped_in(file: CheckpointFile, rehearsal: Rehearsal) -> dict[str, str]:
+    """Return for each host that goes on the id of the run in which it has stopped."""
+    cursors = rehearsal.cursors.items()
+    return {
+        host: cursor.stop.run if cursor.stop else file.run_id for host, cursor in cursors if rehearsal.takes_part(host)
+    }
+
+
+def _with_later_hosts(checkpoint: Checkpoint, rehearsal: Rehearsal, run_id: str) -> Checkpoint:
+    """Return a killed run's `checkpoint` with the hosts of the plays that it had not begun, so `--limit` keeps them."""
+    hosts = [host for _, hosts in rehearsal.plays for host in hosts if host not in checkpoint.steps]
+    stops = dict.fromkeys(hosts, Stop(description="stopped before its first task", run=run_id))
+    return replace(
+        checkpoint, steps={**checkpoint.steps, **dict.fromkeys(hosts, ())}, stops={**checkpoint.stops, **stops}
+    )
 
 
 def _kept_settings(request: ResumeRequest, restored: Restored | None) -> list[str]:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import threading
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
+from pyplay.run.patience import without_hanging
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -18,8 +18,6 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.playbook.model import Task
     from pyplay.run.project import Project
-
-_PATIENCE = 5.0  # seconds
 
 
 class _ChangeWatch:
@@ -42,13 +40,7 @@ def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Obs
     """Yield the observer to use in place of `observer`, and warn after the block if there is reason to."""
     watch = _ChangeWatch(observer)
     yield cast("Observer", watch)
-    known: list[str] = []
-    if watch.has_changed:
-        # A daemon thread, because a database that hangs must not hold up the exit.
-        reader = threading.Thread(target=_find_stack, args=(project, known), daemon=True)
-        reader.start()
-        reader.join(_PATIENCE)
-    for stack in known[:1]:
+    if watch.has_changed and (stack := _known_stack(project)):
         message = f"this run has changed resources of the stack {stack}, but the ledger has not recorded that"
         hint = (
             "until the next `pyplay apply`, the changes count as drift, and prune and destroy leave those resources; "
@@ -57,10 +49,16 @@ def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Obs
         project.warn(Diagnostic("unrecorded-run", message, help=hint, severity=Severity.WARNING))
 
 
-def _find_stack(project: Project, known: list[str]) -> None:
+def _known_stack(project: Project) -> str:
+    """Return the run's stack if the ledger can be read and has resources of it, and otherwise ""."""
     from pyplay.ledger.projects import has_resources  # noqa: PLC0415  # only a run that changes something reads it
     from pyplay.planning.record.opening import open_ledger, stack_of  # noqa: PLC0415
 
-    with suppress(AuthorError), closing(open_ledger(project)) as ledger:
-        if has_resources(ledger, stack := stack_of(project)):
-            known.append(stack)
+    def find() -> str:
+        with closing(open_ledger(project)) as ledger:
+            return stack if has_resources(ledger, stack := stack_of(project)) else ""
+
+    try:
+        return without_hanging(project, project.settings.ledger_url, find)
+    except AuthorError:
+        return ""

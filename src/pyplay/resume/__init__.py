@@ -2,9 +2,12 @@
 
 It decides which tasks a host runs again, from the results that the stopped run has recorded.
 
-Every plain run keeps a `journal` of its results in memory. If the run stops, `stops` turns the journal into a
-checkpoint. A host's *steps* are its finished tasks. Its *places* are those that must run again: they have failed, were
-running, or had left their work `uncommitted` in a device's session.
+Every plain run keeps a `journal` of its results. If the run stops, `stops` turns the journal into a checkpoint.
+A host's *steps* are its finished tasks. Its `places` are those that must run again: they have failed, were running,
+or had left their work `uncommitted` in a device's session.
+
+A run that is killed cannot do that. So the `progress_log` writes each task into the run's log before it is sent, and
+each result when it has come. `recovery` makes the checkpoint from that log.
 
 To resume, the engine runs the playbooks from the start, while `replay` answers with the steps' results instead of
 running their tasks. Includes, blocks, batches, variables and notifications thus rebuild themselves.

@@ -31,11 +31,19 @@ def directory() -> str:
 
 
 def names() -> list[str]:
-    """Return the names of the files, oldest first."""
+    """Return the names of the files, oldest first. The log of a run that is still running is left out."""
     try:
-        return sorted(name for name in os.listdir(directory()) if _NAME.fullmatch(name))
+        return sorted(name for name in os.listdir(directory()) if _NAME.fullmatch(name) and not _is_running(name))
     except OSError:
         return []
+
+
+def _is_running(name: str) -> bool:
+    from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
+
+    from pyplay.history.journal import is_open  # noqa: PLC0415
+
+    return is_open(Path(directory(), name))
 
 
 def unexpired() -> list[str]:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _PREFIXES = ("ANSIBLE_", "PYPLAY_")
 _MAY_BE_SECRET = re.compile(r"PASS|PW|TOKEN|SECRET|KEY|PIN\b|AUTH|CRED")
 _PASSWORD_IN_URL = re.compile(r"(://[^/@:]*):[^/]*(?=@)|\b\w*password=[^&\s]*")
-_URLS = ("executor", "ledger_url")
+_URLS = ("executor", "ledger_url", "history_url")
 _OF_THE_TERMINAL = ("color_", "nocolor", "force_color", "progress", "editor", "pager")
 """How the names of the settings begin that depend on where the user sits. They are not kept."""
 _SECRET_FILES = ("vault_password_file", "connection_password_file", "become_password_file", "private_key_file")
@@ -78,7 +78,7 @@ def restore(stored: Configuration, compared: Container[str]) -> Restored:
     for name in _configuring_variables():
         if name not in compared:
             del os.environ[name]
-    os.environ.update(stored.environment)
+    os.environ.update({name: value for name, value in stored.environment.items() if name not in compared})
     directory = str(Path.cwd())
     present = load_settings(os.environ, directory)
     values = {row.name: stored.values[row.name] for row in SETTINGS if row.name in stored.values}

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     from pyplay.contract.messages import IncludeCall, TaskResult
     from pyplay.playbook.model import Task
-    from pyplay.resume.checkpoint import Step, StepKey, Stop
+    from pyplay.resume.model import Doubt, Step, StepKey, Stop
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,9 +75,16 @@ class Cursor:
         """Whether the host has a step for the task with this `key`, replayed or not."""
         return key in self._remaining
 
-    def was_in_doubt(self, key: StepKey) -> bool:
-        """Whether the stopped run may have done part of the task with this `key`. `--from` does not change that."""
-        return self.stop is not None and any(place.doubt and place.key == key for place in self.stop.places)
+    def doubt_at(self, key: StepKey) -> Doubt:
+        """Return the doubt in which the stopped run has left the task with this `key`. `--from` does not lift it."""
+        places = self.stop.places if self.stop else ()
+        place = next((place for place in places if place.doubt and place.key == key), None)
+        return place.doubt if place else ""
+
+    def valid_steps(self) -> list[Step]:
+        """Return the steps that have been replayed or still may be."""
+        valid = self.replayed if self.is_rewound else set(range(len(self.steps))) - self.dropped
+        return [step for index, step in enumerate(self.steps) if index in valid]
 
     def take(self, key: StepKey, task: Task) -> int:
         """Return the index of the step that answers `task`."""

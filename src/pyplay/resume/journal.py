@@ -13,11 +13,9 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.render import flattened
 from pyplay.engine.state import Phase
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import Block
-from pyplay.playbook.walk import tasks_of
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_key
+from pyplay.resume.sent_task import SentTask
 from pyplay.source.booleans import read_boolean
 from pyplay.source.reads import is_credential
 
@@ -31,56 +29,35 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.engine.state import HostState
-    from pyplay.playbook.model import Play, Task
-    from pyplay.resume.checkpoint import Doubt
+    from pyplay.history.recorder import HistoryRecorder
+    from pyplay.playbook.model import Block, Play, Task
+    from pyplay.resume.pending_files import HandlersOfApplies
+    from pyplay.resume.places import Stage
     from pyplay.run.project import Project
 
 MAX_NAMED_HOSTS = 5
 
 
-class SentTask:
-    """One task that was sent to one host.
+class ProgressListener:
+    """Is told of each change to the journal. This one ignores them; see `progress_log`."""
 
-    Attributes:
-        batch: The number of the host's batch within the run.
-        is_guarded: Whether a `rescue` would handle a failure of the task.
-        is_recovering: Whether the task is part of a `rescue`, or of an `always` after a failure.
-        is_failing: Whether it is part of such an `always`, after which the failure goes on.
-        outcome: None until the task has ended. Then its result, or only (changed, skipped, notify) if later tasks
-            depend on nothing else.
-        ended: When the task ended, or else when it was sent.
-        has_failed: Whether the task failed or its host was unreachable, and that was not ignored.
-        loop: How far its loop has come. Once the task has succeeded, only an include keeps it.
-        answered: The positions of the items that have ended in this run.
-        doubt: See `checkpoint.Step`.
-        uncommitted: See `TaskResult`.
-    """
+    def note(self, *event: Any) -> None:
+        """Called with an event of `recovery`, and its values."""
 
-    __slots__ = (
-        "answered", "batch", "doubt", "ended", "has_failed", "is_failing", "is_guarded", "is_recovering", "loop",
-        "outcome", "task", "uncommitted",
-    )  # fmt: skip
+    def entry_changed(self, host: str, entry: SentTask) -> None:
+        """Called when `entry` is new or has changed."""
 
-    def __init__(self, task: Task, batch: int, flags: tuple[bool, bool, bool]) -> None:
-        self.task, self.batch, self.has_failed, self.ended = task, batch, False, time.time()
-        self.is_guarded, self.is_recovering, self.is_failing = flags
-        self.outcome: TaskResult | tuple[bool, bool, tuple[str, ...]] | None = None
-        self.loop: LoopProgress | None = None
-        self.answered: set[int] | None = None
-        self.doubt: Doubt = ""
-        self.uncommitted: dict[str, bool] = {}
+    def item_changed(self, host: str, entry: SentTask, position: int) -> None:
+        """Called when an item of the entry's loop has ended."""
 
-    def leave_unanswered(self, doubt: Doubt, begun: int | None = None) -> None:
-        """Record that no further answer will come. `begun` is as in `StoppedTask`."""
-        if not traits_of(self.task.resolved_action).contacts_host or begun == 0:
-            return
-        if self.loop is None:
-            self.doubt = doubt
-            return
-        sent = range(len(self.loop.digests) if begun is None else begun)
-        if unanswered := set(sent).difference(self.answered or (), self.loop.finished):
-            self.loop.in_doubt.update(unanswered)
-            self.doubt = doubt
+    def pending_changed(self, host: str) -> None:
+        """Called when the pending handlers of `host` have changed."""
+
+    def flush(self) -> None:
+        """Called before a task is sent."""
+
+    def withdraw(self, *, is_replaced: bool = False) -> None:
+        """Called when the run has ended. `is_replaced` says that it has saved a checkpoint."""
 
 
 class ProgressJournal:
@@ -95,9 +72,8 @@ class ProgressJournal:
         private_answers: The keys of the `answers` that must not be stored.
         orders: The order of the hosts of each play that has `order` or `serial`, by play address.
         delegates: The hosts that tasks were delegated to.
-        staged: The tasks that the graph strategy has run inside a block, each with its stage's outermost one.
-        rescued: Those of them whose failure is handled within the stage.
-        last_stages: By host, the tasks and blocks of its latest stage.
+        stages: Those of the graph strategy, each with its hosts.
+        log, history: Where the progress is written, for `resume` and for `status`.
         files, pending: The pending handlers of the current playbook.
     """
 
@@ -112,9 +88,10 @@ class ProgressJournal:
         self.orders: dict[str, list[str]] = {}
         self.delegates: set[str] = set()
         self.was_interrupted, self.began = False, time.time()
-        self.staged: dict[Task, Block] = {}
-        self.last_stages: dict[str, Sequence[Task | Block]] = {}
-        self.rescued: set[Task] = set()
+        self.stages: list[tuple[Stage, Sequence[str]]] = []
+        self.log = ProgressListener()
+        self.history: HistoryRecorder | None = None
+        self._applies: HandlersOfApplies | None = None
         self._open: dict[tuple[str, str], SentTask] = {}  # by host and address
         self._batch_count, self._has_warned = 0, False
         self._runs_earlier = project.request.run_pending_handlers or project.settings.run_pending_handlers
@@ -128,12 +105,40 @@ class ProgressJournal:
         """Return this object, typed as an Observer."""
         return cast("Observer", self)
 
+    def attach(self, history: HistoryRecorder | None, applies: HandlersOfApplies | None) -> None:
+        """Before the first play, connect a real run with the history and the ledger. A rehearsal has neither."""
+        self.history, self._applies = history, applies
+        self._begin_playbook(self._playbook)
+
     def _begin_playbook(self, name: str) -> None:
         self._playbook = name
         self._earlier: dict[str, dict[str, str]] = {}  # of the hosts that the playbook has met
-        self.files = PendingFiles(name, self.context.inventory, self._warn_not_stored)
-        save = None if self.is_dry else self.files.save
+        history = None if self.is_dry else self.history
+        self.files = PendingFiles(name, self.context.inventory, self._warn_not_stored, history, self._applies)
+        save = None if self.is_dry else self._save_pending
         self.pending = PendingHandlers(self.context.observer, {}, save, on_run=self._settle)
+
+    def _save_pending(self, pending: Mapping[str, Mapping[str, str]]) -> None:
+        self.files.save(pending)
+        for host in pending:
+            self.log.pending_changed(host)
+
+    def without_passwords(self, secrets: Iterable[str]) -> list[str]:
+        """Return those of the run's `secrets` that may be stored. A resumed run asks for the others again."""
+        project = self.project
+        passwords = (
+            project.options.connection_password,
+            project.options.become_password,
+            *(self.answers.get(key) for key in self.private_answers),
+            *project.settings.secret_texts(),
+            *project.vault.masked_passwords(),
+        )
+        return [text for text in secrets if text not in passwords]
+
+    def takes_part(self, host: str) -> bool:
+        """Whether the run is to do anything on `host`, which is in one of its plays."""
+        del host
+        return True
 
     @property
     def is_dry(self) -> bool:
@@ -150,7 +155,11 @@ class ProgressJournal:
         self.pending.end_includes(finished)
         options = self.context.options
         is_whole = options.tags == ("all",) and not options.skip_tags and options.start_at_task is None
-        passed_by = {host: self.pending.never_notified(host) for host in finished if is_whole and not self.is_dry}
+        passed_by = {
+            host: [key for key in self.pending.never_notified(host) if not self.files.is_of_an_apply(host, key)]
+            for host in finished
+            if is_whole and not self.is_dry
+        }
         self.pending.write(finished)
         hint = "if it was renamed, do its work by hand or make a task notify it"
         self._warn_of(passed_by, "the pending handler '{}' has not run on {}, and is now forgotten", hint)
@@ -164,12 +173,15 @@ class ProgressJournal:
         if read_boolean(entry.get("private", True)) is not False or is_credential(key[1]):
             self.private_answers.add(key)
         self.answers[key] = ask()
+        if key not in self.private_answers:
+            self.log.note("answer", key, self.answers[key])
         return self.answers[key]
 
     def host_order(self, play: Play, hosts: list[str]) -> list[str]:
         """Remember the order, which may be random, and decides the batches."""
         if play.order is not None or play.serial:
             self.orders[play.address] = hosts
+            self.log.note("order", play.address, [*map(str, hosts)])
         return hosts
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
@@ -178,6 +190,7 @@ class ProgressJournal:
             self.end_playbook()
             self._begin_playbook(self._playbook_of[play.id])
         self.plays.append((play, hosts))
+        self.log.note("play", play.address, [*map(str, hosts)])
         self.batch, self.batched = None, set()
         earlier = {host: self.files.earlier(host) for host in hosts if host not in self._earlier}
         self._earlier |= earlier
@@ -214,12 +227,15 @@ class ProgressJournal:
         self.batch = batch
         self.batched.update(batch.hosts)
         self._batch_count += 1
+        if self.history is not None:
+            self.history.hosts_began(self._playbook, filter(self.takes_part, batch.hosts))
 
     def stage_began(self, units: Sequence[Task | Block], rescued: Collection[Task], hosts: Sequence[str]) -> None:
         """Remember the blocks of the stage, which the hosts' states do not show."""
-        self.staged.update((task, unit) for unit in units if isinstance(unit, Block) for task in tasks_of([unit]))
-        self.rescued.update(rescued)
-        self.last_stages.update(dict.fromkeys(hosts, units))
+        from pyplay.resume.places import stage_of  # noqa: PLC0415  # only under the graph strategy
+
+        self.stages.append((stage_of(units, rescued, self.project.loader.plays), [*map(str, hosts)]))
+        self.log.note("stage", *self.stages[-1])
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -232,7 +248,12 @@ class ProgressJournal:
         return self.pending.run_once_host(task, hosts)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Add an entry for each host."""
+        """Add an entry for each host, and log those before the task is sent."""
+        rounds = self._add_entries(iterator, task, rounds)
+        self.log.flush()
+        return rounds
+
+    def _add_entries(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         last_state, flags = None, (False, False, False)
         for host in [host for work in rounds for host in work.hosts]:
             state = iterator.state(host)
@@ -241,6 +262,7 @@ class ProgressJournal:
             if (host, task.address) not in self._open:  # the debugger may send a task again
                 entry = self._open[host, task.address] = SentTask(task, self._batch_count, flags)
                 self.entries[host].append(entry)
+                self.log.entry_changed(host, entry)
         return self.context.observer.rounds(iterator, task, rounds)
 
     def _entry_of(self, host: str, task_id: int) -> SentTask | None:
@@ -252,6 +274,7 @@ class ProgressJournal:
         if entry := self._entry_of(start.host, start.task_id):
             entry.loop = entry.loop.carried_over(start.digests) if entry.loop else LoopProgress(start.digests)
             entry.answered = set()
+            self.log.entry_changed(start.host, entry)
 
     def item_received(self, task: Task, item: ItemResult) -> None:
         """Remember how a loop item has ended. The first change makes the handlers pending: the loop may never end."""
@@ -271,6 +294,7 @@ class ProgressJournal:
                 if task.notify and result.get("changed") and not result.get("failed") and not any(changes):
                     self.notify_for(item.host, task)
                 loop.finished[item.index] = item
+        self.log.item_changed(item.host, entry, item.index)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Complete the task's entry."""
@@ -291,6 +315,7 @@ class ProgressJournal:
         elif not (entry.loop.in_doubt if entry.loop else has_failed and result.unreachable):
             entry.doubt = ""
         entry.answered = None
+        self.log.entry_changed(host, entry)
         if result.delegate:
             self.delegates.add(result.delegate)
         self.pending.result_received(iterator, task, result)
@@ -301,7 +326,7 @@ class ProgressJournal:
         """Forget `handler`, which has run on `host`."""
         self.pending.write()
         if not self.is_dry:
-            self.files.remove_earlier(host, handler_key(handler))
+            self.files.has_run(host, handler_key(handler))
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Store the pending handlers at once, since another host may keep the next task waiting for a long time."""

@@ -2,6 +2,9 @@
 
 Each is one small JSON file, named `PLAYBOOK-HOST-HANDLER` by three digests. It is written when the handler is notified
 and removed when the handler has run. A killed run therefore loses none, and runs need no lock.
+
+The same changes go into the run's log, from which `status` shows them. The files are their index for the next run: they
+are found without opening a database, and stay when the history is trimmed or switched off.
 """
 
 # ruff: noqa: PTH103, PTH105, PTH108, PTH123, PTH208  # pathlib is slow to import
@@ -10,7 +13,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 from pyplay.resume.pending_handlers import name_digest
 from pyplay.source.state import state_directory
@@ -19,9 +22,28 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.history.recorder import HistoryRecorder
     from pyplay.inventory.model import Inventory
 
 FORMAT = 1
+
+
+class HandlersOfApplies(Protocol):
+    """The handlers that applies have left pending. A plain run clears one only by running it."""
+
+    def of(self, host: str) -> Mapping[str, str]:
+        """Return the handlers that are pending on `host`."""
+        ...
+
+    def label(self, key: str) -> str:
+        """Return a handler's name."""
+        ...
+
+    def has_run(self, host: str, key: str) -> None:
+        """Note that a handler has run on `host`."""
+
+    def save(self) -> None:
+        """Clear the handlers that have run."""
 
 
 class PendingFiles:
@@ -31,7 +53,15 @@ class PendingFiles:
         labels: The handlers' names for messages, by key.
     """
 
-    def __init__(self, path: str, inventory: Inventory, on_error: Callable[[OSError], None]) -> None:
+    def __init__(
+        self,
+        path: str,
+        inventory: Inventory,
+        on_error: Callable[[OSError], None] | None = None,
+        history: HistoryRecorder | None = None,
+        applies: HandlersOfApplies | None = None,
+    ) -> None:
+        self._history, self._applies = history, applies
         self._path, self._inventory, self._on_error = path, inventory, on_error
         self._directory = f"{state_directory(os.environ)}/pending-handlers"
         self._written: dict[str, set[str]] = {}  # by host, the keys that this run answers for
@@ -54,8 +84,11 @@ class PendingFiles:
         return f"{self._playbook}-{name_digest(f'{host} {address}')}"
 
     def earlier(self, host: str) -> dict[str, str]:
-        """Return the handlers that earlier runs left pending on `host`."""
+        """Return the handlers that earlier runs and applies left pending on `host`."""
         handlers: dict[str, str] = {}
+        if self._applies is not None:
+            handlers.update(self._applies.of(host))
+            self.labels.update((key, self._applies.label(key)) for key in handlers)
         for key in self._earlier.get(self._start(host), ()) if self._earlier else ():
             import json  # noqa: PLC0415  # most runs have none
 
@@ -65,7 +98,24 @@ class PendingFiles:
             ):
                 stored = json.load(file)
                 self.labels[key], handlers[key] = str(stored["handler"]), str(stored["notifier"])
+                self.log(host, key, is_pending=True)
         return handlers
+
+    def is_of_an_apply(self, host: str, key: str) -> bool:
+        """Whether the ledger has this handler as pending."""
+        return self._applies is not None and key in self._applies.of(host)
+
+    def log(self, host: str, key: str, *, is_pending: bool) -> None:
+        """Write the state of a handler into the run's log."""
+        if self._history is not None:
+            self._history.handler_changed(self._path, host, key, self.labels.get(key, key), is_pending=is_pending)
+
+    def has_run(self, host: str, key: str) -> None:
+        """Clear a handler that has run on `host`, whoever had left it pending."""
+        self.remove_earlier(host, key)
+        self.log(host, key, is_pending=False)
+        if self._applies is not None:
+            self._applies.has_run(host, key)
 
     def save(self, pending: Mapping[str, Mapping[str, str]]) -> None:
         """Store the handlers that this run has notified, by host, and remove those that it no longer lists."""
@@ -85,17 +135,20 @@ class PendingFiles:
             self._remove(host, key)
 
     def _remove(self, host: str, key: str) -> None:
+        self.log(host, key, is_pending=self.is_of_an_apply(host, key))
         with suppress(OSError):
             os.unlink(f"{self._directory}/{self._start(host)}-{key}")
 
     def _write(self, host: str, key: str, notifier: str) -> None:
         import json  # noqa: PLC0415  # most runs notify nothing
 
+        self.log(host, key, is_pending=True)
         stored = {"format": FORMAT, "host": host, "handler": self.labels.get(key, key), "notifier": notifier}
         try:
             write_private(self._directory, f"{self._start(host)}-{key}", json.dumps(stored).encode())
         except OSError as error:
-            self._on_error(error)
+            if self._on_error is not None:
+                self._on_error(error)
 
 
 def write_private(directory: str, name: str, data: bytes) -> None:

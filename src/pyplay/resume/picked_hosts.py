@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
     from pyplay.engine.render import Renderer
     from pyplay.playbook.model import Task
-    from pyplay.resume.checkpoint import Checkpoint, Step, StepKey
     from pyplay.resume.cursor import Cursor
     from pyplay.resume.fingerprints import Fingerprints
+    from pyplay.resume.model import Checkpoint, Step, StepKey
 
 _REMAINING_HOSTS = frozenset({"ansible_play_hosts", "ansible_play_batch", "play_hosts"})
 

@@ -9,9 +9,9 @@ from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.diagnostics.suggest import nearest
-from pyplay.resume.checkpoint import RUN_AGAIN
 from pyplay.resume.fingerprints import DEFINITION, FILE, LOOP, VARIABLE, differences, removed_items
 from pyplay.resume.journal import MAX_NAMED_HOSTS, some_of
+from pyplay.resume.model import RUN_AGAIN
 from pyplay.resume.picked_hosts import PickedHosts, was_skipped
 from pyplay.resume.replay import Replay
 from pyplay.resume.routes import delegates_of, routes_of
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.playbook.model import Play, Task
-    from pyplay.resume.checkpoint import Checkpoint, Step, StepKey
     from pyplay.resume.cursor import Revision
+    from pyplay.resume.model import Checkpoint, Step, StepKey
     from pyplay.resume.replay import Choices
     from pyplay.run.project import Project
     from pyplay.source.shapes import Variables
@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 _COMMANDS = ("command", "shell", "script", "raw", "expect")  # other modules look at the host before they act
 _DOUBTS = {
     "unknown": "the outcome of {} is unknown, and its command may still be running",
+    "killed": "the outcome of {} is unknown, since the run was killed",
     "still running": "the command of {} is still running",
     "may still be running": "the command of {} may still be running",
     "cancelled": "the command of {} was cancelled, perhaps half-way",
@@ -227,6 +228,8 @@ class Rehearsal(Replay):
         """Compare a task with its `step`. If its loop `is_open`, the list has been compared by its values."""
         fingerprint = self._fingerprints.of(task, host, produced, with_loop=not is_open)
         old = {part: digest for part, digest in step.fingerprint.items() if not _is_of(part, produced)}
+        if step.unchanged_since is not None:
+            old = self._fingerprints.of(task, host, produced, step.unchanged_since, with_loop=not is_open) | old
         if is_open and step.outcome is not None:
             old = {part: digest for part, digest in old.items() if part in fingerprint}
         outcome, parts = step.outcome, differences(old, fingerprint)
@@ -264,8 +267,9 @@ class Rehearsal(Replay):
         self._check_selections()
         for host, place, task in self._reached_places:
             old, namesakes = place.fingerprint[DEFINITION], self._fingerprints.namesakes(task)
+            before = place.namesakes or [old]  # the log of a killed run has only the task itself
             if self._fingerprints.definition(task) != old and (
-                len(namesakes) != len(place.namesakes) or namesakes.count(old) >= place.namesakes.count(old)
+                len(namesakes) != len(before) or namesakes.count(old) >= before.count(old)
             ):
                 self._ambiguous.add(host, f"it is unclear which task of that name is '{place.label}' now")
         if problems := [*self._lost_places().lines(), *self._ambiguous.lines()]:

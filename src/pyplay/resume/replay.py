@@ -18,10 +18,10 @@ from pyplay.inventory.patterns import names_within
 from pyplay.playbook.addresses import stable_address
 from pyplay.playbook.model import Task
 from pyplay.playbook.walk import tasks_of
-from pyplay.resume.checkpoint import Stop
 from pyplay.resume.cursor import Cursor
 from pyplay.resume.fingerprints import Fingerprints, include_items, step_address
 from pyplay.resume.journal import ProgressJournal, may_report_change
+from pyplay.resume.model import Stop
 from pyplay.resume.pending_handlers import handler_key, name_digest
 from pyplay.resume.quiet import QuietReporter, QuietStats
 from pyplay.startup.dataclass import dataclass, replace
@@ -44,8 +44,8 @@ if TYPE_CHECKING:
     from pyplay.engine.stats import Stats
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play
-    from pyplay.resume.checkpoint import Checkpoint, Step, StepKey
     from pyplay.resume.cursor import Revision
+    from pyplay.resume.model import Checkpoint, Step, StepKey
     from pyplay.run.project import Project
     from pyplay.tasks.loops import Loop
 
@@ -136,6 +136,11 @@ class Replay(ProgressJournal):
     def is_held(self, host: str) -> bool:
         """Whether `--limit` leaves `host` out."""
         return self._limit is not None and host not in self._limit
+
+    def takes_part(self, host: str) -> bool:
+        """Whether `host` goes on, and is not merely replayed."""
+        cursor = self._cursor(host)
+        return (cursor.is_live or cursor.stop is not None) and not self.is_held(host)
 
     def held_hosts(self) -> set[str]:
         """Return the unfinished hosts that `--limit` leaves out."""
@@ -254,6 +259,7 @@ class Replay(ProgressJournal):
             live += self._run(iterator, task, replace(work, hosts=tuple(hosts)), places) if hosts else ()
             if evaluating := tuple(host for host in work.hosts if (host, task.id) in self._pool.revisers):
                 live.append(replace(work, hosts=evaluating))
+        self.log.flush()
         return live
 
     def _answer(self, host: str, key: StepKey, task: Task) -> bool:
@@ -323,7 +329,7 @@ class Replay(ProgressJournal):
     def _run(self, iterator: PlayIterator, task: Task, work: Round, places: Mapping[str, Step]) -> Sequence[Round]:
         """Return the rounds that really run `task`. `places` holds the hosts that had begun it."""
         self._reporter.task_runs(task.id, work.hosts)
-        super().rounds(iterator, task, [work])
+        self._add_entries(iterator, task, [work])
         rounds: dict[str, Round | None] = {}  # of the hosts that do not simply run the task
         for host, place in places.items():
             entry, is_done = self.entries[host][-1], bool(place.doubt) and host in self._done
@@ -338,7 +344,7 @@ class Replay(ProgressJournal):
                 rounds[host] = None
                 self._pool.answers.append(self._done_result(host, task))
         for host in work.hosts:
-            if host not in rounds and self._cursor(host).was_in_doubt(self._key(task)):
+            if host not in rounds and self._cursor(host).doubt_at(self._key(task)):
                 rounds[host] = ResumedRound(task.id, (host,), work.position, RepeatedWork())
         others = tuple(host for host in work.hosts if host not in rounds)
         return [*filter(None, rounds.values()), *([replace(work, hosts=others)] if others else ())]
@@ -380,6 +386,7 @@ class Replay(ProgressJournal):
         if cursor.is_live or self.batch is None:
             return
         cursor.is_live, pending = True, self._pending_of(host)
+        self.log.note("live", host, cursor.valid_steps(), [*cursor.places.values()])
         for handler in self.batch.iterator.state(host).pending_handlers:
             if handler_key(handler) not in pending:  # it ran after the failure, or after the task of `--from`
                 self.batch.iterator.remove_pending((host,), handler)
@@ -430,10 +437,18 @@ class Replay(ProgressJournal):
         self._stats.mute(result.host, is_muted=is_replayed)
         if not is_replayed and self._is_live(result.host):
             super().result_received(iterator, task, result)
+            self._notify_for_killed(iterator, task, result)
         elif (
             result.includes and not self.is_held(result.host) and self._is_in_last_include(iterator, task, result.host)
         ):
             self.pending.follow_handler(iterator, task, result)
+
+    def _notify_for_killed(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Notify for a task that the killed run had sent. If it made its change then, it reports none now."""
+        host, may_notify = result.host, task.notify and may_report_change(task) and not result.skipped
+        if may_notify and self._cursor(host).doubt_at(self._key(task)) == "killed":
+            self.notify_for(host, task)
+            iterator.notify((host,), tuple(self._handlers_of(host, task)))
 
     def _is_in_last_include(self, iterator: PlayIterator, task: Task, host: str) -> bool:
         """Whether `task` is a handler in whose included tasks `host` has stopped."""

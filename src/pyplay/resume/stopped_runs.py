@@ -8,7 +8,8 @@ from typing import Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.history.queries import UnfinishedRun, last_unfinished
 from pyplay.resume import checkpoint_files
-from pyplay.resume.checkpoint import RUN_AGAIN, open_file
+from pyplay.resume.checkpoint import open_file
+from pyplay.resume.model import RUN_AGAIN
 from pyplay.source.vault import VaultSecrets
 from pyplay.templating.secrets import SecretTexts
 
@@ -50,7 +51,7 @@ def _why_not(run: UnfinishedRun) -> tuple[str, str]:
     if run.kind == "apply":
         return "is an apply", "make a new plan"
     if run.outcome == "killed":
-        return "was killed", RUN_AGAIN
+        return "was killed, and has no checkpoint", RUN_AGAIN
     return "has no checkpoint", _KEPT
 
 

@@ -9,19 +9,16 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.contract.messages import TaskResult
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.play_run import PlayRun
-from pyplay.engine.render import Renderer
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.walk import tasks_of, walk
 from pyplay.resume import checkpoint_files
-from pyplay.resume.checkpoint import Checkpoint, Step, Stop, save
-from pyplay.resume.configuration import configuration_of
+from pyplay.resume.checkpoint import save
 from pyplay.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
 from pyplay.resume.journal import may_report_change, names_set_by, some_of
+from pyplay.resume.model import Checkpoint, Step, Stop
+from pyplay.resume.places import Stages, divide, how_it_ended
 from pyplay.resume.replay import Replay
 from pyplay.resume.routes import delegates_of, routes_of
-from pyplay.resume.uncommitted import reopen_uncommitted
+from pyplay.resume.unfinished import unfinished_hosts
 from pyplay.source import inputs
 from pyplay.startup.dataclass import replace
 
@@ -29,7 +26,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.playbook.model import Task
-    from pyplay.resume.journal import ProgressJournal, SentTask
+    from pyplay.resume.journal import ProgressJournal
+    from pyplay.resume.sent_task import SentTask
     from pyplay.run.console import Console
 
 _MAX_LINES = 20
@@ -49,12 +47,14 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
         held = journal.held_hosts()
         stops = {host: stop for host, stop in stops.items() if host in held}
     journal.end_playbook(unfinished=stops)
+    if journal.history is not None:
+        journal.history.concluded(stops)
     checkpoint_files.tidy()
     if project.caller.core_form or not stops or not (journal.entries or isinstance(journal, Replay)):
         return
     try:
-        checkpoint = maker.checkpoint(stops)
-        save(project, checkpoint, configuration_of(project.settings, checkpoint.environment))
+        save(project, maker.checkpoint(stops))
+        journal.log.withdraw(is_replaced=True)
         # Only a terminal gets the id, so that equal runs write equal text to pipes.
         command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
         advice = [f"To go on from there: {command}", *maker.old_values(command)]
@@ -82,6 +82,9 @@ class _Maker:
         self._resumed = journal if isinstance(journal, Replay) else None
         self._kept: dict[str, list[SentTask]] = dict(journal.entries)
         self._places: dict[str, list[SentTask]] = {}
+        self._stages = Stages()
+        for stage, hosts in journal.stages:
+            self._stages.add(stage, hosts)
 
     @property
     def handler_labels(self) -> dict[str, str]:
@@ -90,7 +93,10 @@ class _Maker:
 
     def stops(self) -> dict[str, Stop]:
         """Return the unfinished hosts. The `places` of their stops are filled in by `checkpoint`."""
-        stops = {host: self._stop(host, upcoming) for host, upcoming in self._unfinished().items()}
+        stops = {
+            host: self._stop(host, upcoming)
+            for host, upcoming in unfinished_hosts(self._journal, self._context).items()
+        }
         if self._resumed:  # a host that has run nothing this time is still where it was
             waiting = self._resumed.waiting_hosts()
             stops = {host: stop for host, stop in stops.items() if host not in waiting}
@@ -107,77 +113,18 @@ class _Maker:
         cursor = resumed.cursors[host]
         return replace(stop, run="", places=[place for place in stop.places if place.key not in cursor.dropped_places])
 
-    def _unfinished(self) -> dict[str, str]:
-        """Return the unfinished hosts, each with what it would have done next."""
-        journal, hosts = self._journal, dict[str, str]()
-        all_plays = [play for _, plays in journal.playbooks for play in plays]
-        for play in reversed(all_plays[len(journal.plays) :]):
-            with suppress(AuthorError):  # the pattern cannot be evaluated yet
-                renderer = Renderer(self._context.variables, play)
-                matched = PlayRun(self._context, play).hosts(renderer, warn_of_unknown=False)
-                hosts |= dict.fromkeys(matched, f"has not begun the play '{play.name or play.hosts}'")
-        for play, matched in journal.plays[-1:]:
-            waiting = [host for host in matched if host not in journal.batched]
-            if not (journal.batch and journal.batch.ended):
-                hosts |= dict.fromkeys(waiting, f"has not begun the play '{play.name or play.hosts}'")
-        for host in journal.batch.live if journal.batch else ():
-            task = self._next_task(host)
-            hosts[host] = f"stopped before '{task.label}'" if task else "stopped at the end of the play"
-        return hosts | dict.fromkeys(self._context.failed_hosts.hosts, "")
-
-    def _next_task(self, host: str) -> Task | None:
-        if (batch := self._journal.batch) is None:
-            return None
-        state, task = batch.iterator.peek(host)
-        while task is not None and task.implicit:
-            state, task = batch.iterator.step(state)
-        return task
-
     def _stop(self, host: str, upcoming: str) -> Stop:
-        entries = self._journal.entries.get(host, ())
-        kept = list(entries)
-        has_recovered = False
-        # A host that has failed goes back to its first failure. One that was only cut off may be in a `rescue`.
-        is_cut_off = bool(kept) and _is_unreachable(kept[-1].outcome)
-        if kept[-1].is_failing if is_cut_off else not upcoming or self._is_failing(host):
-            while kept and kept[-1].is_recovering:
-                has_recovered = True
-                kept.pop()
-        places = [entry for entry in kept if self._is_place(entry, kept[-1])]
-        # The graph strategy goes on with other tasks after a failure, so its cleanup tasks need not be the last ones.
-        staged = self._journal.staged
-        units = {staged[entry.task] for entry in places if entry.has_failed and entry.task in staged}
-        if cleanup := {task for task, position in walk(units) if position.cleanup}:
-            has_recovered = has_recovered or any(entry.task in cleanup for entry in kept)
-            kept = [entry for entry in kept if entry.task not in cleanup]
-            places = [e for e in kept if e in places or (e.has_failed and staged.get(e.task) in units)]
-        lost = reopen_uncommitted(kept, places)
-        self._places[host] = [entry for entry in kept if entry in places or entry in lost]
-        self._kept[host] = [entry for entry in kept if entry not in self._places[host]]
-        unanswered = [entry for entry in entries if entry.doubt and entry not in self._kept[host]]
-        uncertainties = [
-            f"the outcome of '{entry.task.label}' is unknown" for entry in unanswered if entry not in places
-        ]
-        uncertainties += [f"the uncommitted work of '{entry.task.label}' has ended with its session" for entry in lost]
-        self._complete_notifications(host, unanswered)
-        description = upcoming or "failed"
-        if places:
-            result = places[0].outcome
-            how = "interrupted" if result is None else "unreachable" if _is_unreachable(result) else "failed"
-            description = f"{how} at '{self._shown_name(places[0], host)}'"
+        entries, has_failed = self._journal.entries.get(host, ()), not upcoming or self._is_failing(host)
+        division = divide(host, entries, self._stages, has_failed=has_failed)
+        self._kept[host], self._places[host] = division.finished, division.places
+        self._complete_notifications(host, division.unanswered)
+        description = upcoming
+        if division.cause is not None:
+            description = f"{how_it_ended(division.cause)} at '{self._shown_name(division.cause, host)}'"
         elif not upcoming:
-            description = f"stopped after '{kept[-1].task.label}'" if kept else "stopped before its first task"
-        pending = dict(self._journal.pending.of(host))
-        staged_tasks = set(tasks_of(self._journal.last_stages.get(host, ())))
-        unstarted = staged_tasks.difference(entry.task for entry in kept)
-        return Stop(
-            description=description,
-            unstarted=frozenset(step_address(task, self._plays) for task in unstarted),
-            pending=pending,
-            uncertainties=uncertainties,
-            has_recovered=has_recovered,
-            has_lost_work=bool(lost),
-        )
+            done = division.places or division.finished
+            description = f"stopped after '{done[-1].task.label}'" if done else "stopped before its first task"
+        return division.stop(description, self._journal.pending.of(host))
 
     def _shown_name(self, entry: SentTask, host: str) -> str:
         """Return the task's name as its banner had it. A host's data may be part of it."""
@@ -188,14 +135,6 @@ class _Maker:
         elif task.name and batch and batch.play.id == task.play_id:
             name = batch.renderer.name(task, host)
         return name if name.isprintable() else repr(name)
-
-    def _is_place(self, entry: SentTask, last: SentTask) -> bool:
-        """Whether the task of `entry` has to run again. `last` is the host's last entry before any cleanup."""
-        if not entry.has_failed or entry.batch != last.batch:
-            return entry.outcome is None
-        if _is_unreachable(entry.outcome) or (entry is last and entry.task not in self._journal.rescued):
-            return True
-        return not entry.is_guarded and entry.task not in self._journal.rescued
 
     def _is_failing(self, host: str) -> bool:
         """Whether `host` was interrupted in an `always` after a failure."""
@@ -272,15 +211,13 @@ class _Maker:
                 continue
             earlier, kept = resumed.kept_steps(host) if resumed else [], self._kept.get(host, [])
             fingerprint = partial(self._fingerprints.of, host=host, produced=produced, ended=journal.began)
-            refreshed = [replace(step, fingerprint=fingerprint(task)) if task else step for step, task in earlier]
+            refreshed = [
+                replace(step, fingerprint=fingerprint(task), unchanged_since=None) if task else step
+                for step, task in earlier
+            ]
             steps[host] = [*refreshed, *(self._step(entry, host, produced) for entry in kept)]
             if host in stops and (places := self._places.get(host)):
                 stops[host] = replace(stops[host], places=[self._place(entry, host, produced) for entry in places])
-        options = journal.project.options
-        private_answers = (journal.answers.get(key) for key in journal.private_answers)
-        secret_settings = journal.project.settings.secret_texts()
-        passwords = (options.connection_password, options.become_password, *private_answers, *secret_settings)
-        passwords += journal.project.vault.masked_passwords()
         routes, environment = self._surroundings(steps)
         return Checkpoint(
             steps=steps,
@@ -290,7 +227,7 @@ class _Maker:
             handler_labels=self.handler_labels,
             answers={key: value for key, value in journal.answers.items() if key not in journal.private_answers},
             orders=journal.orders,
-            secrets=[text for text in journal.project.secrets if text not in passwords],
+            secrets=journal.without_passwords(journal.project.secrets),
             routes=routes,
             environment=environment,
         )
@@ -325,7 +262,3 @@ class _Maker:
         fingerprint = self._fingerprints.of(entry.task, host, produced, entry.ended, with_loop=False)
         step = self._step(entry, host, produced)
         return replace(step, outcome=None, fingerprint=fingerprint, namesakes=namesakes, doubt=entry.doubt)
-
-
-def _is_unreachable(outcome: object) -> bool:
-    return isinstance(outcome, TaskResult) and outcome.unreachable

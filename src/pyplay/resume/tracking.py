@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.resume import checkpoint_files
+from pyplay.run.remembering import is_root_in_users_home
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -14,25 +15,40 @@ if TYPE_CHECKING:
     from pyplay.engine.context import RunContext
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.resume.journal import ProgressJournal
+    from pyplay.resume.model import Checkpoint
+    from pyplay.resume.pending_files import HandlersOfApplies
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
 
 @contextmanager
 def tracked(
-    project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], context: RunContext
+    project: Project,
+    console: Console,
+    playbooks: Sequence[LoadedPlaybook],
+    applies: HandlersOfApplies | None,
+    context: RunContext,
 ) -> Generator[RunContext]:
     """Yield the context for a run that starts at the beginning."""
     from pyplay.resume.journal import ProgressJournal  # noqa: PLC0415  # it imports the engine, which `runs` loads late
 
     journal = ProgressJournal(project, playbooks, context)
-    with concluding(journal, console):
+    with concluding(journal, console, applies):
         yield replace(context, observer=journal.as_observer())
 
 
 @contextmanager
-def concluding(journal: ProgressJournal, console: Console) -> Generator[None]:
-    """After the block, save a checkpoint if the run has stopped. Otherwise delete those that it makes obsolete."""
+def concluding(
+    journal: ProgressJournal, console: Console, applies: HandlersOfApplies | None, resumed: Checkpoint | None = None
+) -> Generator[None]:
+    """Log the progress during the block. Then save a checkpoint, or delete those that a success makes obsolete."""
+    journal.attach(console.history() if console.history else None, applies)
+    if not (journal.is_dry or journal.project.caller.core_form or is_root_in_users_home()):
+        from pyplay.resume.progress_log import ProgressLog  # noqa: PLC0415  # it imports the engine
+
+        journal.log = log = ProgressLog(journal, resumed)
+        console.reporter.add(log)
+        log.flush()
     has_ended = False
     try:
         yield
@@ -48,3 +64,6 @@ def concluding(journal: ProgressJournal, console: Console) -> Generator[None]:
             from pyplay.resume.stops import conclude_stopped  # noqa: PLC0415  # most runs succeed
 
             conclude_stopped(journal, console, has_succeeded=has_succeeded)
+        journal.log.withdraw()
+        if applies is not None:
+            applies.save()

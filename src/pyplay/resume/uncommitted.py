@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, TypeVar
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
-    from pyplay.resume.journal import SentTask
+    from pyplay.resume.sent_task import SentTask
 
 T = TypeVar("T")
 

@@ -74,6 +74,7 @@ class Project:
         limits.install(self.settings)
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self.warned: set[tuple[str, str]] = set(earlier.warned if earlier else ())
+        self.silent_databases: set[str] = set()  # see `patience`
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append
         self.vault: VaultSecrets = earlier.vault if earlier else vault_secrets(request, self.settings, self.warn)

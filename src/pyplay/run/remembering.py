@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from contextlib import suppress
 from time import time
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING, Any, Self
 
 from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.diagnostics.errors import AuthorError, PyplayError
@@ -14,7 +14,7 @@ from pyplay.source.state import state_directory
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Mapping, Sequence
     from types import TracebackType
 
     from pyplay.history.recorder import HistoryRecorder, RunHead
@@ -54,7 +54,7 @@ class Remembering:
         """
         if self._run is not None:
             self._run.recorder.discard()
-        is_recorded = project.settings.history and not _is_root_in_users_home()
+        is_recorded = project.settings.history and not is_root_in_users_home()
         self._run = _WatchedRun(project, console, kind, words) if is_recorded else None
 
     def ended(self, code: int, outcome: str = "") -> int:
@@ -65,6 +65,23 @@ class Remembering:
     def planned(self, summary: str, *, complete: bool) -> None:
         """Note that the command has made a plan. Its exit code is not recorded, since that depends on its options."""
         self._ending = "ok" if complete else "failed", None, summary
+
+    def drift_found(self, document: Mapping[str, Any], hosts: Sequence[str], *, of_all_stacks: bool) -> None:
+        """Note that the command has looked for drift on `hosts`. `document` is what `drift --json` prints."""
+        self.planned(f"Drifted resources: {document['totals']['drifted']}.", complete=document["complete"])
+        if self._run is None:
+            return
+        reports = document["hosts"]
+        # Hosts may have their resources on another machine, such as the controller.
+        counts = dict.fromkeys([*reports, *(hosts if document["complete"] else ())], 0)
+        for machine, report in reports.items():
+            for host in (host for resource in report["drifted"] for host in {machine, *resource["for_hosts"]}):
+                counts[host] = counts.get(host, 0) + (not document["accepted"])
+        for host, count in counts.items():
+            status = reports[host]["status"] if host in reports else "probed"
+            self._run.recorder.drift_found(
+                host, ("ok" if of_all_stacks else "partial") if status == "probed" else status, count
+            )
 
     def __enter__(self) -> Self:
         return self
@@ -82,7 +99,13 @@ class Remembering:
             self._run.end(*self._ending, error)
 
 
-def _is_root_in_users_home() -> bool:
+def runs_all_tasks(project: Project) -> bool:
+    """Whether no option or setting, such as `--tags`, leaves out tasks."""
+    options = project.options
+    return "all" in options.tags and not (options.skip_tags or options.start_at_task or options.targets or options.step)
+
+
+def is_root_in_users_home() -> bool:
     """Whether sudo has kept the user's HOME. A history or key that root created there would lock the user out."""
     user = os.environ.get("SUDO_UID")
     try:
@@ -100,25 +123,25 @@ class _WatchedRun:
 
     @cached_property
     def recorder(self) -> HistoryRecorder:
-        from pyplay.history.recorder import HistoryRecorder, Keeping  # noqa: PLC0415  # not before the zygote is forked
+        from pyplay.history.recorder import HistoryRecorder, OutputRetention  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415
 
         settings, choice = self._project.settings, self._console.choice
         # What a callback plugin prints is unknown.
         is_builtin = all(has_builtin_reporter(name) and name not in LOOKALIKES for name in choice.names[:1])
         room = min(_MAX_OUTPUT_BYTES, max(0, settings.history_max_size) * _MEGABYTE // 2 or _MAX_OUTPUT_BYTES)
-        keeping = Keeping(
+        retention = OutputRetention(
             failures=is_builtin and choice.stdout in _SHOW_FAILURES,
             diffs=is_builtin and choice.stdout in _SHOW_DIFFS,
             max_bytes=room if settings.history_output else 0,
             diff_context=max(0, settings.diff_context),
         )
-        return HistoryRecorder(self._state, self._describe, keeping, self._project.secrets.mask_originals)
+        return HistoryRecorder(self._state, self._describe, retention, self._project.secrets.mask_originals)
 
     def _describe(self) -> RunHead:
         from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
 
-        from pyplay.history.origin import command_line, git_revision  # noqa: PLC0415
+        from pyplay.history.origin import address_of, ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
         from pyplay.history.recorder import RunHead  # noqa: PLC0415
         from pyplay.source.user import who_am_i  # noqa: PLC0415
 
@@ -131,18 +154,43 @@ class _WatchedRun:
             directory = Path.cwd()
         except OSError:
             directory = Path("/")
+        actor, job = ci_job(os.environ)
         return RunHead(
             id=self._project.run_id,
             kind=self._kind,
             command=self._project.secrets.mask(command_line(words, {} if is_stored else options)),
             playbooks=request.playbooks,
             directory=str(directory),
-            user=who_am_i(),
+            user=actor or who_am_i(),
             revision=git_revision((directory / request.playbooks[0]).parent if request.playbooks else directory),
-            check_mode=request.check,
+            check_mode=request.check or self._kind == "drift",
             is_plan=request.planning,
             began=self._began,
+            identities=[self._identity(str(directory / path)) for path in request.playbooks],
+            is_whole=runs_all_tasks(self._project),
+            job=job,
+            own_name=self._own_name(),
+            destination=destination_of(self._project.settings),
+            address_of=lambda host: address_of(self._project.inventory, host),
         )
+
+    def _identity(self, path: str) -> tuple[str, str]:
+        """Return what the status calls a playbook. With `--stack`, one playbook serves several deployments."""
+        from pyplay.history.origin import playbook_identity  # noqa: PLC0415  # not before the zygote is forked
+
+        identity, stack = playbook_identity(path), self._project.request.stack
+        return ("", stack) if stack and stack != identity[1] else identity
+
+    def _own_name(self) -> str:
+        """Return this machine's name if the run is a `pull`, whose limit lists all the names that it may have."""
+        from pyplay.inventory.patterns import HostNames  # noqa: PLC0415  # not before the zygote is forked
+
+        limit = self._project.request.limit
+        if not isinstance(limit, HostNames):
+            return ""
+        names = [name for name in limit.split(",") if name not in ("localhost", "127.0.0.1")]
+        inventory = vars(self._project).get("inventory")  # the run may have ended before it was loaded
+        return next((name for name in names if inventory and name in inventory.hosts), os.uname().nodename)
 
     def end(self, outcome: str, code: int | None, summary: str, error: BaseException | None) -> None:
         try:
@@ -166,6 +214,24 @@ class _WatchedRun:
             )
         except AuthorError as problem:
             self._remark(f"The run is not in the history yet: {problem.diagnostics[0].message}")
+            return
+        if settings.history_url:
+            self._share()
+
+    def _share(self) -> None:
+        from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history
+        from pyplay.run.patience import without_hanging  # noqa: PLC0415
+
+        def upload() -> None:
+            with sharing.server() as server:
+                sharing.upload(server)
+
+        try:
+            sharing = Sharing(self._state, self._project.settings)
+            without_hanging(self._project, sharing.url, upload)
+        except AuthorError as problem:
+            with suppress(OSError):  # the terminal has been closed
+                self._console.remark(f"The run is not shared yet: {problem.diagnostics[0].message}")
 
     def _remark(self, text: str) -> None:
         if self._project.options.verbosity:

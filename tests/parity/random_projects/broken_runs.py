@@ -13,11 +13,12 @@ from __future__ import annotations
 
 import re
 import shutil
+import signal
 import sqlite3
 import sys
 import tempfile
 from collections import Counter
-from contextlib import closing
+from contextlib import closing, suppress
 from itertools import count
 from pathlib import Path
 from random import Random
@@ -25,8 +26,9 @@ from textwrap import dedent
 
 from command_line import CommandLine
 from random_projects.generate import Project, project
+from waiting import wait_until
 
-KINDS = ("failure", "lost connection", "signal")
+KINDS = ("failure", "lost connection", "signal", "kill")
 SCRIPTS = {
     "trace.sh": """\
         cd "${0%/*}/state" || exit 98
@@ -69,6 +71,12 @@ BREAKS = {
         f"{_KILL.format('TERM')}; sleep 60",
         f'append "$@"; {_KILL.format("HUP")}; sleep 0.02',
     ],
+    # After the pause, the log has the loop's finished items. Without it, they may be in doubt as well.
+    "kill": [
+        f'append "$@"; {_KILL.format("KILL")}; sleep 60',
+        f'append "$@"; sleep 0.3; {_KILL.format("KILL")}; sleep 60',
+        f"sleep 0.3; {_KILL.format('KILL')}; sleep 60",
+    ],
 }
 _REPLACED = {
     "debug", "command", "shell", "copy", "template", "file", "lineinfile", "stat", "slurp", "blockinfile", "ping",
@@ -98,7 +106,7 @@ class Tracing:
         # Under any_errors_fatal, a host that is lost makes the others fail.
         self._fails = kind == "failure" or (kind == "lost connection" and "any_errors_fatal" in str(original.files))
         # If one host falls behind, the others rightly see that. A signal stops all hosts alike.
-        self._is_shared = kind == "signal" and original.ordered
+        self._is_shared = kind in ("signal", "kill") and original.ordered
         files = {path: self._value(content) for path, content in original.files.items()}
         for path, content in files.items():
             if path == "site.yml":
@@ -200,6 +208,13 @@ class Example:
         paths = sorted(self.state.glob("trace-*"))
         return {path.name.removeprefix("trace-"): path.read_text().splitlines() for path in paths}
 
+    def links_have_ended(self) -> bool:
+        for link in self.state.glob("link-*"):
+            with suppress(OSError):
+                if (pid := link.read_text().strip()) and Path(f"/proc/{pid}/cmdline").read_bytes().startswith(b"cat"):
+                    return False
+        return True
+
     def failing_tasks(self) -> set[str]:
         """Return the names of the tasks whose failures the run has ignored."""
         query = "SELECT name FROM tasks JOIN results USING (run, task) WHERE status IN ('ignored', 'rescued')"
@@ -233,8 +248,12 @@ def check(seed: int, directory: Path) -> str:
     for tracer in example.tracing.tracers[line.split()[0]]:
         tracer["ignore_errors"] = False
     broken = example.run()
+    if kind == "kill":  # as resume advises, let the commands of the killed run end
+        assert wait_until(example.links_have_ended), what
     before = example.traces()
-    if broken.code == 0 or "To go on from there" not in broken.err:  # a late signal finds nothing left to do
+    if kind == "kill":
+        assert broken.code == -signal.SIGKILL, f"{what}\n{broken}"
+    elif broken.code == 0 or "To go on from there" not in broken.err:  # a late signal finds nothing left to do
         assert (kind, before) == ("signal", expected), f"{what}\n{broken}"
         return what
     for path in example.state.glob("down-*"):
@@ -259,8 +278,11 @@ def _named_doubts(text: str) -> dict[str, set[str]]:
     """Return by host the start of each line that resume has named as in doubt."""
     doubts = {}
     for hosts, name, items in _DOUBT.findall(text):
+        whole = range(100 if "was killed" in text else 1)  # a kill may come before the log has the loop's items
         for host in hosts.split(", "):
-            doubts.setdefault(host, set()).update(f"{name} {position}" for position in re.findall(r"\d+", items) or "0")
+            doubts.setdefault(host, set()).update(
+                f"{name} {position}" for position in re.findall(r"\d+", items) or whole
+            )
     return doubts
 
 

@@ -45,13 +45,18 @@ def command(**params: Any) -> int:
 
 def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     """Find and show the drift that a command's options select, and return the exit code."""
+    from pyplay.inventory.patterns import select_names  # noqa: PLC0415
     from pyplay.planning.drift import masked_drift  # noqa: PLC0415  # --help needs none of it
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
+    from pyplay.run.remembering import Remembering  # noqa: PLC0415
 
     output_format = format_of(params)
     project, console = open_quietly(o.request(params), o.caller(params))
-    with console.logging_errors():
+    with Remembering() as history, console.logging_errors():
+        history.watch(project, console, "drift")
         document = masked_drift(project, accepts=accepts)
+        hosts = select_names(project.inventory, "all", limit=project.options.limit)
+        history.drift_found(document, hosts, of_all_stacks=not (project.request.stack or project.request.playbooks))
     show(document, console.output, output_format, is_drift=True)
     if not document["complete"]:
         return 1

@@ -5,77 +5,98 @@ from __future__ import annotations
 import gc
 import json
 import os
-import re
 import sys
-import time
 from contextlib import contextmanager
-from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.streams import should_colour
+from pyplay.cli.tools.history_options import painted, time_option, write_out
+from pyplay.config.settings import Settings, load_settings
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.history import text
+from pyplay.history import text, trimming
 from pyplay.history.comparing import compare
-from pyplay.history.database import reading
-from pyplay.history.queries import OUTCOMES, History, RunFilter
-from pyplay.report.atomic_files import write_atomically
-from pyplay.report.colour import PALETTE, paint
+from pyplay.history.database import reading, writing
+from pyplay.history.queries import Document, History, RunFilter
+from pyplay.history.schema import OUTCOMES
+from pyplay.history.sharing import Sharing, synchronize
+from pyplay.resume import checkpoint_files
 from pyplay.source.state import state_directory
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
 
-_AGE = re.compile(r"(\d{1,9}(?:\.\d+)?) ?([smhdw])")
-_UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
-
-
-def _parse_time(_context: click.Context, _option: click.Parameter, value: str | None) -> float | None:
-    """Return an age or a date in seconds since the epoch. Raises click's BadParameter."""
-    if value is None:
-        return None
-    if age := _AGE.fullmatch(value):
-        return time.time() - float(age[1]) * _UNIT_SECONDS[age[2]]
-    try:
-        return datetime.fromisoformat(value).timestamp()
-    except (ValueError, OverflowError):
-        message = f"expected an age such as 12h or 7d, or a time such as 2026-01-31 or 2026-01-31T22:00, not '{value}'"
-        raise click.BadParameter(message) from None
-
+    from pyplay.diagnostics.model import Diagnostic
 
 _JSON = o.option("--json", "as_json", is_flag=True, help="Show the answer as JSON.")
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
 _RUN = click.argument("run", default="last")
 _SPAN = (
-    o.option("--since", metavar="TIME", callback=_parse_time, help="Only runs since 12h, 7d, 2026-01-31T22:00 ..."),
-    o.option("--until", metavar="TIME", callback=_parse_time, help="Only runs that began before this time."),
+    o.option("--since", metavar="TIME", callback=time_option, help="Only runs since 12h, 7d, 2026-01-31T22:00 ..."),
+    o.option("--until", metavar="TIME", callback=time_option, help="Only runs that began before this time."),
     o.option("-n", "--count", type=o.PositiveInt(), metavar="N", help="Show only the newest N."),
+)
+_LIST = (
+    o.option("--host", metavar="HOST", help="Only runs on this host; * matches any text."),
+    o.option(
+        "--status",
+        type=click.Choice([*OUTCOMES, "changed", "unreachable"]),
+        metavar="STATUS",
+        help=f"Only runs that are {', '.join(OUTCOMES)}, or that have changed or unreachable hosts.",
+    ),
+    o.option("--playbook", metavar="PLAYBOOK", help="Only runs of this playbook."),
+    *_SPAN,
+    _JSON,
 )
 _SHOWN_BY_DEFAULT = 50
 
 
 @click.group(cls=o.Group, invoke_without_command=True)
+@o.shared(_LIST)
 @click.pass_context
-def command(context: click.Context) -> None:
+def command(context: click.Context, **params: Any) -> None:
     """Look into the history of your runs, plans and applies. Without a command, list them.
 
     A RUN is an id, the start or end of one, `last`, or `last~1` for the run before it.
     """
     gc.enable()  # `cli.main` disabled it
     if context.invoked_subcommand is None:
-        context.invoke(list_runs)
+        context.invoke(list_runs, **params)
+    elif any(params.values()):
+        raise click.UsageError(f"write the options after '{context.invoked_subcommand}'")
 
 
 def _subcommand(name: str, *options: Callable[..., Any]) -> Callable[[Callable[..., None]], click.Command]:
     return lambda function: command.command(name)(o.shared(options)(function))
 
 
+def _settings() -> Settings:
+    return load_settings(os.environ, str(Path.cwd()))
+
+
+def _warn(warning: Diagnostic) -> None:
+    sys.stderr.write(f"warning[{warning.code}]: {warning.message}\n" + (warning.help and f"  = help: {warning.help}\n"))
+
+
 @contextmanager
 def _history() -> Generator[History]:
-    with reading(state_directory(os.environ)) as database:
+    state = state_directory(os.environ)
+    try:
+        synchronize(state, _settings(), _warn)
+    except AuthorError as error:  # the local history can be read without the settings
+        _warn(error.diagnostics[0])
+    with reading(state) as database:
         yield History(database)
+
+
+def _details(run: str, *, diffs: bool) -> Document:
+    """Return all about `run`, with the command that resumes it if that is still possible."""
+    with _history() as history:
+        details = history.details(history.find(run), diffs=diffs)
+    can_resume = any(name.startswith(f"{details['id']}.") for name in checkpoint_files.unexpired())
+    return details | {"resume_command": f"pyplay resume {details['id']}" if can_resume else None}
 
 
 def _write(document: object, lines: Callable[[Any], Iterable[str]], *, as_json: bool) -> None:
@@ -100,36 +121,18 @@ def _limit(count: int | None, *, as_json: bool) -> int | None:
     return min(count, sys.maxsize) if count else None if as_json else _SHOWN_BY_DEFAULT + 1
 
 
-def _paint(words: str, colour: str) -> str:
-    return paint(words, PALETTE[colour]) if should_colour(sys.stdout) else words
-
-
-@_subcommand(
-    "list",
-    o.option("--host", metavar="HOST", help="Only runs on this host; * matches any text."),
-    o.option(
-        "--status",
-        type=click.Choice([*OUTCOMES, "changed", "unreachable"]),
-        metavar="STATUS",
-        help=f"Only runs that are {', '.join(OUTCOMES)}, or that have changed or unreachable hosts.",
-    ),
-    o.option("--playbook", metavar="PLAYBOOK", help="Only runs of this playbook."),
-    *_SPAN,
-    _JSON,
-)
+@_subcommand("list", *_LIST)
 def list_runs(*, as_json: bool, count: int | None, **wanted: Any) -> None:
     """List runs, newest first."""
     with _history() as history:
         runs = history.runs(RunFilter(**wanted), _limit(count, as_json=as_json))
-    _write_rows(runs, lambda rows: text.list_lines(rows, _paint), "runs", as_json=as_json, count=count)
+    _write_rows(runs, lambda rows: text.list_lines(rows, painted), "runs", as_json=as_json, count=count)
 
 
 @_subcommand("show", _RUN, _DIFFS, _JSON)
 def show(*, run: str, diffs: bool, as_json: bool) -> None:
     """Show a run's outcome, failures, changes and slowest tasks."""
-    with _history() as history:
-        details = history.details(history.find(run), diffs=diffs)
-    _write(details, lambda document: text.show_lines(document, _paint), as_json=as_json)
+    _write(_details(run, diffs=diffs), lambda document: text.show_lines(document, painted), as_json=as_json)
 
 
 @_subcommand("diff", click.argument("first", metavar="RUN"), click.argument("second", metavar="RUN"), _JSON)
@@ -159,17 +162,48 @@ def report(*, run: str, out: str, diffs: bool) -> None:
     """Write a run as one HTML page that needs no network."""
     from pyplay.history.page import report_page  # noqa: PLC0415  # only this command needs it
 
-    with _history() as history:
-        details = history.details(history.find(run), diffs=diffs)
-    page = report_page(details)
-    if out == "-":
-        sys.stdout.write(page)
-        return
+    details = _details(run, diffs=diffs)
     umask = os.umask(0o077)  # the page holds output that the history keeps encrypted
     try:
-        write_atomically(out, [page])
-    except OSError as error:
-        raise AuthorError.of("report", f"cannot write {out}: {error.strerror}", help="name another file") from error
+        write_out(out, report_page(details))
     finally:
         os.umask(umask)
-    sys.stderr.write(f"Wrote the report of run {details['id']} to {out}.\n")
+    if out != "-":
+        sys.stderr.write(f"Wrote the report of run {details['id']} to {out}.\n")
+
+
+@_subcommand(
+    "delete",
+    click.argument("names", nargs=-1, metavar="[RUN]..."),
+    o.option("--before", metavar="TIME", callback=time_option, help="Delete older runs, but not a host's newest."),
+    o.option("--shared", is_flag=True, help="Delete from the team's history as well."),
+)
+def delete(*, names: Sequence[str], before: float | None, shared: bool) -> None:
+    """Delete runs from the history. The ledger and checkpoints stay as they are."""
+    if bool(names) == (before is not None):
+        raise click.UsageError("name the runs to delete, or give --before")
+    state = state_directory(os.environ)
+    sharing = Sharing(state, _settings()) if shared else None
+    if before is None:
+        _delete_named(state, sharing, names)
+        return
+    if sharing is not None:
+        sys.stdout.write(f"Deleted {sharing.trim(before, _warn)} of the team's runs.\n")
+    with writing(state) as database:
+        count = trimming.drop_before(database, before)
+    sys.stdout.write(f"Deleted {count} of the runs on this machine.\n")
+
+
+def _delete_named(state: str, sharing: Sharing | None, names: Sequence[str]) -> None:
+    with _history() as history:
+        outcomes = {run["id"]: run["outcome"] for run in map(history.find, names)}
+    for run_id, outcome in outcomes.items():
+        if outcome == "running":
+            raise AuthorError.of("history", f"run {run_id} is still running", help="nothing was deleted; wait for it")
+    if sharing is not None:
+        with sharing.server() as server:
+            server.delete([*outcomes])
+    with writing(state) as database:
+        for run_id in outcomes:
+            trimming.delete(database, run_id)
+    sys.stdout.writelines(f"Deleted run {run_id}.\n" for run_id in outcomes)

@@ -183,7 +183,7 @@ class Relay:
         bare = replace(
             run,
             inventory=without_variables(run.inventory),
-            settings=run.settings.changed(ledger_url=None),
+            settings=run.settings.changed(ledger_url=None, history_url=None),
             secrets=(),
             view=run.view.without_files(),
             vars_plugins=None,

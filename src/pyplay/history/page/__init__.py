@@ -1,6 +1,6 @@
-"""The report of a run as one HTML page, which loads nothing.
+"""The report of a run, and the status of the fleet, each as one HTML page that loads nothing.
 
-The page holds the run as JSON, and its script shows that with `textContent` only. The content security policy allows
+A page holds its data as JSON, and its script shows that with `textContent` only. The content security policy allows
 no other script or style, and no request.
 """
 
@@ -10,28 +10,59 @@ import base64
 import hashlib
 import html
 import json
+from datetime import UTC, datetime
 from importlib.resources import files
 from string import Template
 from typing import TYPE_CHECKING, Any
 
+from pyplay.history.status_text import notes, table_lines
 from pyplay.history.text import LOCKED, show_lines
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from pyplay.history.queries import Document
 
 
 def report_page(run: Document) -> str:
     """Return the page for the `details` of a run."""
-    page, style, script = (
-        files(__name__).joinpath(f"report.{end}").read_text("utf-8") for end in ("html", "css", "js")
-    )
+    title = f"pyplay run {run['id']}: {run['outcome']}"
+    return _page("report", title, show_lines(run, lambda text, _: text), _compact(run))
+
+
+def fleet_page(status: Document) -> str:
+    """Return the page for a status whose rows have their `recent` runs. Hosts that fared alike share a run's data."""
+    runs: dict[tuple[tuple[str, Any], ...], int] = {}
+
+    def index(run: Document | None) -> int | None:
+        return None if run is None else runs.setdefault(tuple(run.items()), len(runs))
+
+    rows = [
+        {
+            **{key: row[key] for key in ("host", "project", "playbook", "states")},
+            **{key: index(row[key]) for key in ("last_run", "last_success")},
+            "notes": [*notes(row)],
+            "recent": [*map(index, row["recent"])],
+        }
+        for row in status["rows"]
+    ]
+    fleet = {key: value for key, value in status.items() if key != "rows"} | {"time": datetime.now(UTC).isoformat()}
+    data = {"fleet": fleet, "rows": rows, "runs": [dict(items) for items in runs]}
+    return _page("fleet", "pyplay status", table_lines(status, lambda text, _: text), data)
+
+
+def _page(name: str, title: str, plain_lines: Iterable[str], data: Document) -> str:
+    """Return the page `name`. Where scripts are blocked, it shows the `plain_lines`."""
+    names = f"{name}.html", "report.css", "common.js", f"{name}.js"
+    page, style, *scripts = (files(__name__).joinpath(each).read_text("utf-8") for each in names)
+    script = "\n".join(scripts)
     return Template(page).substitute(
-        title=html.escape(f"pyplay run {run['id']}: {run['outcome']}"),
+        title=html.escape(title),
         policy=f"default-src 'none'; base-uri 'none'; style-src '{_digest(style)}'; script-src '{_digest(script)}'",
         style=style,
         script=script,
-        text=html.escape("\n".join(show_lines(run, lambda text, _: text))),
-        data=json.dumps(_compact(run), separators=(",", ":")).replace("<", "\\u003c"),
+        text=html.escape("\n".join(plain_lines)),
+        data=json.dumps(data, separators=(",", ":")).replace("<", "\\u003c"),
     )
 
 

@@ -1,28 +1,14 @@
-"use strict";
-// Text from hosts and users enters the page only as text nodes and as `title` properties.
-
-const { run, tasks, hosts, statuses, extras } = JSON.parse(document.getElementById("data").textContent);
+const { run, tasks, hosts, statuses, extras } = data;
 const BY_IMPORTANCE = ["failed", "unreachable", "interrupted", "rescued", "ignored", "changed", "ok", "skipped"];
 const FAILURES = BY_IMPORTANCE.slice(0, 5);
 const NAMED_HOSTS = 8;
-const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 const results = tasks.flatMap((task) =>
   task.results.map(([host, status, start, seconds, extra]) => (
     { task, host: hosts[host], status: statuses[status], start, seconds, extra: extras[extra] }
   )));
 
-const byId = (id) => document.getElementById(id);
-const number = (value) => value.toLocaleString("en");
-const badge = (status) => element("span", `badge ${status}`, status);
 const rank = (result) => BY_IMPORTANCE.indexOf(result.status);
 const least = (items, value) => items.reduce((best, item) => (value(item) < value(best) ? item : best));
-
-function element(tag, className, ...children) {
-  const node = document.createElement(tag);
-  if (className) node.className = className;
-  node.append(...children.filter(Boolean));
-  return node;
-}
 
 function groupBy(items, keyOf) {
   const groups = new Map();
@@ -38,21 +24,6 @@ function duration(seconds) {
   if (seconds < 60) return `${seconds.toFixed(seconds < 10 ? 2 : 1)} s`;
   const whole = Math.round(seconds), minutes = Math.floor(whole / 60);
   return minutes < 60 ? `${minutes} min ${whole % 60} s` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
-}
-
-// Adds the first `size` items to `parent`, and returns a button for further ones. This keeps large runs quick.
-function paged(parent, items, size, render) {
-  const button = element("button", "more");
-  let shown = 0;
-  button.onclick = () => {
-    const next = items.slice(shown, shown + (shown ? 4 * size : size));
-    parent.append(...next.map(render));
-    shown += next.length;
-    button.textContent = `Show more (${number(items.length - shown)} left)`;
-    button.hidden = shown === items.length;
-  };
-  button.onclick();
-  return button;
 }
 
 function list(items, size, render, parent = element("div")) {
@@ -178,13 +149,6 @@ function showDetail(result) {
   byId("detail").showModal();
 }
 
-function table(titles, rows, size, cellsOf) {
-  const body = element("tbody");
-  const more = paged(body, rows, size, (row) => element("tr", "", ...cellsOf(row)));
-  const head = element("thead", "", element("tr", "", ...titles.map((title) => element("th", "", title))));
-  return [element("table", "", head, body), more];
-}
-
 function slowest(shown) {
   const rows = groupBy(shown, (result) => result.task)
     .map((group) => least(group, (result) => -result.seconds))
@@ -236,6 +200,7 @@ function showHead() {
     Began: run.began.replace("T", " ").replace("+00:00", " UTC"),
     Took: duration(run.seconds),
     User: run.user,
+    Job: run.job_url,
     Directory: run.directory,
     Revision: run.revision?.slice(0, 12),
     "Exit code": run.exit_code?.toString(),
@@ -251,13 +216,20 @@ function showHead() {
   for (const status of BY_IMPORTANCE) if (statuses.includes(status)) byId("status").append(element("option", "", status));
 }
 
+function showUnfinished() {
+  const parts = Object.entries(run.pending_handlers).map(([name, names]) =>
+    element("article", "", element("h3", "", badge("pending"), name), hostNames(names.map((host) => ({ host })))));
+  if (run.resume_command) {
+    parts.push(element("article", "", element("h3", "", "To go on from there"), element("pre", "", run.resume_command)));
+  }
+  byId("unfinished").lastElementChild.append(...parts);
+  byId("unfinished").hidden = !parts.length;
+}
+
 showHead();
-for (const id of ["host", "task", "status", "scale"]) byId(id).oninput = update;
+showUnfinished();
 byId("clear").onclick = () => {
   for (const id of ["host", "task", "status"]) byId(id).value = "";
   update();
 };
-byId("close").onclick = () => byId("detail").close();
-update();
-byId("plain").hidden = true;
-document.querySelector("main").hidden = false;
+start(["host", "task", "status", "scale"], update);

@@ -18,11 +18,12 @@ from pyplay.ledger.model import Transaction
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
+from pyplay.planning.apply.progress import ApplyProgress
 from pyplay.planning.apply.with_ledger import record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
-from pyplay.planning.record.pending_handlers import PendingNotifications, write_pending
+from pyplay.planning.record.pending_handlers import write_pending
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
@@ -76,7 +77,7 @@ def apply_plan(
     with record_apply(project, plan, locks, fingerprint) as recording:
         mode = ApplyMode(plan, options, project.loader.tasks.values(), recording and recording.recorder.ledger_view)
         save = partial(write_pending, recording.ledger, recording.stack) if recording else None
-        pending = PendingNotifications(applier, plan.owed, save)
+        pending = ApplyProgress(project, console, playbooks, applier, earlier=plan.owed, save=save)
         if recording is not None:
             recording.recorder.before_closing = pending.write
             recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
@@ -90,6 +91,7 @@ def apply_plan(
                     mode=ReadLoggingMode(mode) if recording else mode,
                     observer=pending.as_observer(),
                     observing=recording.recorder.observing if recording else nullcontext,
+                    tracking=pending.tracking,
                 )
             finally:
                 pending.write()
@@ -107,9 +109,9 @@ def apply_plan(
         if recording is not None and recording.recorder.changed:
             console.write_note(f"Recorded as run {recording.run}.\n")
         _write_summary(project, console, applier, code)
+        pending.end_includes(() if code else plan.hosts)
+        pending.write(finished=() if code or restricting_option(project) else plan.hosts)
         if recording is not None:
-            pending.end_includes(() if code else plan.hosts)
-            pending.write(finished=() if code or restricting_option(project) else plan.hosts)
             if any(plan.replacements):
                 remover = Remover(project, console, recording.ledger)
                 code = _retire(remover, applier, recording.stack, recording.run, code=code)

@@ -26,7 +26,7 @@ from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
-from pyplay.planning.record.pending_handlers import PendingNotifications, read_pending
+from pyplay.planning.record.pending_handlers import PendingNotifications, read_pending, with_those_of_runs
 from pyplay.planning.record.protection import check_tasks, refuse
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.pruning import check_options, with_removals
@@ -59,7 +59,8 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
     if uses_ledger(project) or asks_for_ledger:
         return _plan_with_ledger(project, console, playbooks)
-    return _run_planning(project, console, playbooks, None, {})
+    owed = with_those_of_runs(project, {})
+    return replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
 
 
 def _run_planning(
@@ -71,7 +72,7 @@ def _run_planning(
     *,
     trace: Trace | None = None,
 ) -> Plan:
-    """Run the playbooks in planning mode. `owed` holds the handlers that earlier applies notified but did not run.
+    """Run the playbooks in planning mode. `owed` holds the handlers that earlier runs notified but did not run.
 
     `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
     """
@@ -123,7 +124,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         if is_new_workspace(ledger):
             note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
             console.write_note(one_line(note) + "\n")
-        owed, trace = read_pending(ledger, stack), Trace(project)
+        owed, trace = with_those_of_runs(project, read_pending(ledger, stack)), Trace(project)
         plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if ledger.scopes(stack) else None)
         contacted, recorded = tracker.machines, known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}

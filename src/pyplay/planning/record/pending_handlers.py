@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, cast
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
 from pyplay.playbook.addresses import stable_address
+from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
 from pyplay.startup.dataclass import replace
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playbook.model import Task
+    from pyplay.run.project import Project
 
 PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
@@ -24,7 +26,7 @@ PENDING = "owed"
 It maps the digest of each handler's name to the digest of the notifying task's address. Where the handlers were not
 known, as after a crash, the key is `notify:` and the name that the task notifies.
 """
-_NOTIFY = "notify:"
+NOTIFY = "notify:"
 
 
 class PendingNotifications(PendingHandlers):
@@ -42,8 +44,8 @@ class PendingNotifications(PendingHandlers):
     ) -> None:
         """Replace the names that the play knows by their handlers, and notify those that are due."""
         for host in filter(self._carried_over.get, hosts):
-            for key in [key for key in self._carried_over[host] if key.startswith(_NOTIFY)]:
-                if found := self._batch.handlers.find(key.removeprefix(_NOTIFY)):
+            for key in [key for key in self._carried_over[host] if key.startswith(NOTIFY)]:
+                if found := self._batch.handlers.find(key.removeprefix(NOTIFY)):
                     notifier = self._carried_over[host].pop(key)
                     del self._pending[host][key]
                     self.carry_over(host, dict.fromkeys(map(handler_key, found), notifier))
@@ -52,7 +54,7 @@ class PendingNotifications(PendingHandlers):
 
 def notifications(names: Iterable[str], address: str = "") -> dict[str, str]:
     """Return the pending handlers for the `names` that the task at `address` has notified."""
-    return dict.fromkeys((_NOTIFY + name for name in names), name_digest(stable_address(address)))
+    return dict.fromkeys((NOTIFY + name for name in names), name_digest(stable_address(address)))
 
 
 def add_pending(ledger: Ledger, stack: str, added: Mapping[str, Mapping[str, str]]) -> None:
@@ -65,6 +67,17 @@ def read_pending(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
     """Return the pending handlers of `stack`, by host."""
     prefix = name_digest(stack)
     return {document.name.removeprefix(prefix): document.body for document in ledger.documents(PENDING, prefix)}
+
+
+def with_those_of_runs(project: Project, pending: Mapping[str, dict[str, str]]) -> dict[str, dict[str, str]]:
+    """Return the `pending` handlers by host, and those that the user's plain runs of the playbooks have left."""
+    merged = dict(pending)
+    for path in project.request.playbooks:
+        files = PendingFiles(path, project.inventory)
+        for host in map(str, (*project.inventory.hosts, "localhost")):
+            if handlers := files.earlier(host):
+                merged[host] = handlers | merged.get(host, {})
+    return merged
 
 
 def write_pending(ledger: Ledger, stack: str, pending: Mapping[str, Mapping[str, str]]) -> None:

@@ -1,0 +1,73 @@
+"""`pyplay status`: how each host of an inventory stands, according to the history."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.tools.history_options import painted, time_option, write_out
+from pyplay.history import status_text
+from pyplay.history.status import PROBLEMS, STATES, Document, StatusFilter
+
+_FORMATS = ("table", "json", "names", "prometheus", "html")
+_OPTIONS = (
+    o.option("--stale", metavar="AGE", callback=time_option, help="Hosts are stale without a success in 12h, 2d ..."),
+    o.option(
+        "--state",
+        "states",
+        multiple=True,
+        type=click.Choice([*STATES, "problem"]),
+        metavar="STATE",
+        help=f"Only rows that are {', '.join(STATES)}, or have any `problem`. Can be repeated.",
+    ),
+    o.option("--format", "form", type=click.Choice(_FORMATS), metavar="FORMAT", help=f"One of {', '.join(_FORMATS)}."),
+    o.option("--json", "as_json", is_flag=True, help="The same as --format json."),
+    o.option("-o", "--out", default="-", metavar="FILE", help="Replace this file, all at once."),
+    o.option("--exit-code", is_flag=True, help="Exit with 2 if a host that is shown has a problem."),
+)
+
+
+@click.command(cls=o.Command)
+@o.shared(_OPTIONS, o.INVENTORY_SOURCES, o.LIMIT, o.VAULT, o.COMMON)
+@click.argument("patterns", nargs=-1, metavar="[PLAYBOOK]...")
+def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, **params: Any) -> int:
+    """Show which hosts are failing, stale or never run, and who ran what last. Contacts no host.
+
+    Exits with 1 if the shared history cannot be read, after showing what is known.
+    """
+    from pyplay.run.fleet import status_of  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.opening import open_quietly  # noqa: PLC0415
+
+    if as_json and form not in (None, "json"):
+        raise click.UsageError(f"--json contradicts --format {form}")
+    wanted = StatusFilter(
+        playbooks=params["patterns"],
+        states=[state for name in params["states"] for state in (PROBLEMS if name == "problem" else [name])],
+        stale_before=params["stale"],
+        with_recent=form == "html",
+    )
+    project, _ = open_quietly(o.request(params), o.caller(params))
+    status = status_of(project, wanted)
+    write_out(out, _text(status, "json" if as_json else form, is_coloured=out == "-"))
+    if not status["complete"]:
+        return 1
+    return 2 if exit_code and status["has_problems"] else 0
+
+
+def _text(status: Document, form: str | None, *, is_coloured: bool) -> str:
+    if form == "html":
+        from pyplay.history.page import fleet_page  # noqa: PLC0415  # only this format needs it
+
+        return fleet_page(status)
+    if form == "json":
+        lines = [json.dumps(status, indent=2)]
+    elif form == "names":
+        lines = status_text.name_lines(status)
+    elif form == "prometheus":
+        lines = status_text.prometheus_lines(status)
+    else:
+        lines = status_text.table_lines(status, painted if is_coloured else lambda text, _: text)
+    return "".join(f"{line}\n" for line in lines)

@@ -1,0 +1,131 @@
+"""Exchange logs with the team's history.
+
+A run that was made with the setting `history_url` waits in the local table `outbox` until the server has it. Runs of
+other projects therefore never reach that server. Readers import the logs that have arrived since they last looked.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.history import trimming
+from pyplay.history.database import writing
+from pyplay.history.importing import import_log
+from pyplay.history.journal import VERSION
+from pyplay.history.origin import destination_of, shared_url
+from pyplay.history.shared_logs import unpack
+from pyplay.report.shown import one_line
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    import sqlite3
+    from collections.abc import Callable
+    from contextlib import AbstractContextManager
+
+    from pyplay.config.settings import Settings
+    from pyplay.history.postgres import SharedHistory
+
+_OVERLAP_SECONDS = 600
+"""How far a reader looks back. A row gets its time before it is committed, so rows may appear out of order."""
+_LOGS_AT_ONCE = 50
+_MEGABYTE = 1024 * 1024
+
+
+class Sharing:
+    """Connects the history in the state directory `state` with the shared one. All methods raise AuthorError."""
+
+    def __init__(self, state: str, settings: Settings) -> None:
+        self._state, self._settings, self.url = state, settings, shared_url(settings)
+        self._destination = destination_of(settings)
+        if not self.url.startswith(("postgresql://", "postgres://")):
+            hint = "set it to postgresql://USER@HOST/DATABASE, or to `ledger` if `ledger_url` is such a URL"
+            raise AuthorError.of("shared-history", "the setting `history_url` names no PostgreSQL database", help=hint)
+        try:
+            from pyplay.history.postgres import connected  # noqa: PLC0415  # an extra
+        except ImportError as error:
+            hint = "install pyplay with its extra: pip install 'pyplay[postgres]'"
+            raise AuthorError.of("shared-history", "a shared history needs psycopg", help=hint) from error
+        self._connected = connected
+
+    def server(self) -> AbstractContextManager[SharedHistory]:
+        """Connect to the shared history."""
+        return self._connected(self.url)
+
+    def upload(self, server: SharedHistory) -> None:
+        """Send the logs that are waiting, newest first. If that is cut short, a log is at worst sent twice."""
+        query = "SELECT id, log FROM outbox JOIN runs USING (run) WHERE destination = ? ORDER BY began DESC LIMIT 1"
+        sent = None
+        while True:
+            with writing(self._state) as database:
+                database.execute("DELETE FROM outbox WHERE run = (SELECT run FROM runs WHERE id = ?)", (sent,))
+                waiting = database.execute(query, (self._destination,)).fetchone()
+            if waiting is None:
+                return
+            sent, log = waiting
+            server.add(sent, log)
+
+    def download(self, server: SharedHistory, warn: Callable[[Diagnostic], object]) -> None:
+        """Import what is new. A log that cannot be read is left out, with a warning."""
+        source = f"{self._destination} {VERSION}"  # a newer pyplay looks again at the logs that this one leaves out
+        with writing(self._state) as database:
+            row = database.execute("SELECT seen FROM sources WHERE source = ?", (source,)).fetchone()
+        seen: dict[str, float] = json.loads(row[0]) if row else {}
+        arrivals = server.arrivals(max(seen.values(), default=0) - _OVERLAP_SECONDS)
+        arrivals = [arrival for arrival in arrivals if seen.get(arrival[0]) != arrival[1]]
+        for start in range(0, len(arrivals), _LOGS_AT_ONCE):
+            part = arrivals[start : start + _LOGS_AT_ONCE]
+            logs = server.logs([run_id for run_id, *_ in part])
+            with writing(self._state) as database:
+                for run_id, received, version in part:
+                    seen[run_id] = received
+                    if run_id in logs and (problem := _import(database, run_id, received, version, logs[run_id])):
+                        message = f"the shared run {one_line(run_id)} is left out: {problem}"
+                        warn(Diagnostic("shared-history", message, severity=Severity.WARNING))
+                seen = {run_id: time for run_id, time in seen.items() if time >= part[-1][1] - _OVERLAP_SECONDS}
+                database.execute("INSERT OR REPLACE INTO sources VALUES (?, ?)", (source, json.dumps(seen)))
+                trimming.trim(database, self._settings.history_max_days, self._settings.history_max_size * _MEGABYTE)
+
+    def trim(self, before: float, warn: Callable[[Diagnostic], object]) -> int:
+        """Drop the shared runs from `before` on which no host's status rests, and return their number."""
+        with self.server() as server:
+            self.download(server, warn)
+            self.upload(server)
+            with writing(self._state) as database:
+                kept = [run_id for (run_id,) in database.execute("SELECT DISTINCT id FROM latest")]
+            return server.trim(before, kept)
+
+
+def _import(database: sqlite3.Connection, run_id: str, received: float, version: int, log: bytes | None) -> str:
+    """Bring one run up to date, and return why that is impossible, if it is."""
+    known = database.execute("SELECT 1 FROM runs WHERE id = ?", (run_id,)).fetchone()
+    if log is None:
+        trimming.delete(database, run_id)
+    elif version > VERSION:
+        return "a newer version of pyplay wrote it"
+    elif not known:
+        if (tables := unpack(run_id, log)) is None:
+            return "its log is damaged"
+        # A run from a machine whose clock is far ahead would hide all later ones.
+        head, end = tables["run"][0], tables["end"][0]
+        if (ahead := head[-1] - received) > _OVERLAP_SECONDS:
+            head[-1], end[0] = received, end[0] - ahead
+        import_log(database, tables, is_own=False)
+    return ""
+
+
+def synchronize(state: str, settings: Settings, warn: Callable[[Diagnostic], object]) -> bool:
+    """Exchange logs with the shared history, if there is one. Return whether the local one is now up to date."""
+    if not settings.history_url:
+        return True
+    try:
+        sharing = Sharing(state, settings)
+        with sharing.server() as server:
+            sharing.download(server, warn)
+            sharing.upload(server)
+    except AuthorError as error:
+        warn(replace(error.diagnostics[0], severity=Severity.WARNING))
+        return False
+    return True

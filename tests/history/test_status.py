@@ -1,0 +1,141 @@
+"""`pyplay status`: what each kind of run says about a host, and the forms in which that is shown."""
+
+from __future__ import annotations
+
+import json
+import time
+
+import pytest
+from command_line import Done
+from prometheus_client.parser import text_string_to_metric_families
+from recorded_runs import record
+from stopping_site import RUN, Site, gate, play, say
+
+from pyplay import api
+from pyplay.cli.edge import run_command
+
+DAY = 86400
+TAGS, CHECK = {"is_whole": False}, {"check_mode": True}
+
+
+@pytest.fixture
+def status(state, pyplay, capsys, monkeypatch):
+    monkeypatch.chdir(pyplay.root)
+    return lambda *words: Done(run_command(["pyplay", "status", *words]), *capsys.readouterr())
+
+
+@pytest.fixture
+def rows(status):
+    return lambda *words: json.loads(status(*(words or ("-i", "hosts")), "--json").out)["rows"]
+
+
+def states(rows):
+    return {row["host"]: " ".join(row["states"]) for row in rows}
+
+
+@pytest.mark.parametrize(
+    ("history", "expected", "success"),
+    [
+        ([], "never", None),
+        ([("failed", {}), ("changed", {})], "ok", "1"),
+        ([("ok", {}), ("unreachable", {})], "unreachable", "0"),
+        ([("ok", {}), ("ok", TAGS)], "ok", "0"),
+        ([("ok", TAGS)], "incomplete", None),
+        ([("ok", {}), ("failed", {}), ("ok", TAGS)], "incomplete", "0"),
+        ([("failed", {}), ("ok", CHECK)], "failed", None),
+        ([("ok", {}), ("changed", CHECK), ("ok", CHECK | TAGS)], "planned", "0"),
+        ([("changed", CHECK), ("changed", {})], "ok", "1"),
+    ],
+)
+def test_states(state, rows, history, expected, success) -> None:
+    for number, (result, head) in reversed([*enumerate(history)]):  # logs may arrive in any order
+        record(state, str(number), {"Task": {"a": result}}, 1000 + number, **head)
+    (row,) = rows("-i", "a,")
+    assert (row["states"], row["last_success"] and row["last_success"]["id"]) == ([expected], success)
+
+
+def test_stale_hosts_names_and_exit_codes(state, status) -> None:
+    record(state, "old", {"Task": {"a": "ok", "b": "ok"}}, time.time() - 3 * DAY)
+    record(state, "new", {"Task": {"a": "ok"}})
+    record(state, "tags", {"Task": {"b": "ok"}}, **TAGS)
+    assert status("-i", "a,b", "--exit-code").code == 0
+    done = status("-i", "a,b,c", "--stale", "2d", "--state", "problem", "--format", "names", "--exit-code")
+    assert (done.code, done.out) == (2, "b\nc\n")
+    assert status("-i", "a,b,c", "--stale", "2d").out.endswith("3 hosts: 1 never, 1 stale, 1 ok.\n")
+    assert status("-i", "a,", "other.yml").out.endswith("1 host: 1 never.\n")
+    assert "expected an age" in status("-i", "a,", "--stale", "soon").err
+    assert status("-i", "a,", "-l", "b").code == 1
+
+
+def test_an_empty_list_of_names_selects_no_host(status, pyplay) -> None:
+    site = Site(pyplay)
+    site.write(play(say("one")))
+    assert status("-i", "hosts", "--state", "failed", "--format", "names", "-o", "todo").code == 0
+    done = pyplay(*RUN, "--limit", "@todo")
+    assert (done.code, site.log()) == (1, {})
+
+
+def test_a_hosts_name_stays_text(state, status, pyplay) -> None:
+    name = 'a"} 1\\\nup \x1bc'
+    pyplay.write({"hosts.json": json.dumps({"all": {"hosts": {name: None}}})})
+    record(state, "run", {"Task": {name: "changed"}}, 1000)
+    assert status("-i", "hosts.json", "--format", "prometheus", "-o", "fleet.prom").code == 0
+    families = text_string_to_metric_families((pyplay.root / "fleet.prom").read_text())
+    samples = {sample.name: sample for family in families for sample in family.samples}
+    success = samples["pyplay_host_last_success_timestamp_seconds"]
+    (shown,) = status("-i", "hosts.json", "--format", "names").out.splitlines()
+    assert (success.value, success.labels["host"], shown.isprintable()) == (1000, shown, True)
+    assert samples["pyplay_host_changed_tasks"].value == 1
+    assert shown in status("-i", "hosts.json").out
+
+
+@pytest.mark.long
+def test_each_host_has_its_own_result(pyplay, rows, runs) -> None:
+    site, job = Site(pyplay), {"CI_JOB_URL": "https://ci.example/7", "GITLAB_USER_LOGIN": "ada"}
+    site.stop(play(say("one", notify="restart"), gate(), serial=1), broken="b", **job)
+    assert states(rows()) == {"a": "ok", "b": "failed pending", "c": "never"}
+    first, second, _ = rows()
+    assert (first["last_run"]["job_url"], first["last_run"]["user"]) == tuple(job.values())
+    assert second["pending_handlers"] == ["restart"]
+    assert f"pyplay resume {second['last_run']['id']}" in runs("show").out
+    site.resume()
+    assert (states(rows()), rows()[0]) == (dict.fromkeys("abc", "ok"), first)
+    answer = api.status("site.yml", inventory="hosts", stale="1d", cwd=site.root)
+    assert (answer.rows, answer.has_problems) == (rows(), False)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", [(), ("apply", "--auto-approve")], ids=["run", "apply"])
+def test_a_host_that_another_has_stopped_is_no_success(pyplay, rows, command) -> None:
+    site = Site(pyplay)
+    site.write(play(say("base"), hosts="b"), name="base.yml")
+    site.write(play(say("one")), play(gate(), hosts="a"), play(say("two"), hosts="b"))
+    (site.root / "broken-a").touch()
+    assert pyplay(*command, "-i", "hosts", "base.yml", "site.yml").code == 2
+    assert [(row["host"], row["playbook"], *row["states"]) for row in rows()] == [
+        ("a", "site.yml", "failed"),
+        ("b", "base.yml", "ok"),
+        ("b", "site.yml", "interrupted"),
+        ("c", "site.yml", "ok"),
+    ]
+
+
+@pytest.mark.long
+def test_drift_and_plans_stand_apart_from_real_changes(pyplay, rows) -> None:
+    Site(pyplay).write(play({"copy": {"dest": "{{ playbook_dir }}/conf", "content": "right"}}, hosts="a"))
+    pyplay("apply", "--auto-approve", *RUN)
+    applied = rows()[0]["last_run"]
+    pyplay.write({"conf": "wrong"})
+    assert (pyplay("drift", "-i", "hosts").code, pyplay("plan", *RUN).code) == (2, 0)
+    row = rows()[0]
+    assert (row["states"], row["last_run"], row["drift"]["changes"]) == (["drift", "planned"], applied, 1)
+    pyplay(*RUN)
+    assert rows()[0]["states"] == ["ok"]
+
+
+def test_a_playbook_named_status_runs_and_a_namesake_host_is_another(pyplay, rows) -> None:
+    pyplay.write({"test": "a ansible_host=127.0.0.2", "live": "a ansible_host=127.0.0.3"})
+    Site(pyplay).write(play({"debug": {}}), name="status")
+    assert "PLAY RECAP" in pyplay("status", "-i", "test").out
+    (pyplay.root / "status").unlink()
+    assert [states(rows("-i", name)) for name in ("test", "live")] == [{"a": "ok"}, {"a": "never"}]
