@@ -28,6 +28,19 @@ def commit(pyplay, *words):
         git(pyplay, *command)
 
 
+def commit_in(pyplay, year):
+    pyplay.environ["GIT_COMMITTER_DATE"] = f"{year}-01-01T00:00:00Z"
+    commit(pyplay)
+
+
+def become_fresh_clone(pyplay, *options):
+    git(pyplay, "clone", "--single-branch", "--no-checkout", *options, pyplay.root.as_uri(), "home/clone")
+    shutil.rmtree(pyplay.root / ".git")
+    (pyplay.root / "home/clone/.git").rename(pyplay.root / ".git")
+    git(pyplay, "remote", "remove", "origin")  # it identifies the project
+    git(pyplay, "reset")
+
+
 def files(pyplay):
     return sorted(path.name for path in (pyplay.root / "t").glob("[!.]*"))
 
@@ -240,11 +253,8 @@ def test_a_shallow_clone_goes_by_the_dates(pyplay):
     apply(pyplay, "-ia,")
     write(pyplay, {"tasks": []})
     for year, expected in ((2001, "which this checkout lacks"), (2099, TASK_IS_GONE)):
-        pyplay.environ["GIT_COMMITTER_DATE"] = f"{year}-01-01T00:00:00Z"
-        commit(pyplay)
-        git(pyplay, "clone", "--depth=1", pyplay.root.as_uri(), f"home/{year}")
-        shutil.rmtree(pyplay.root / ".git")
-        (pyplay.root / f"home/{year}/.git").rename(pyplay.root / ".git")
+        commit_in(pyplay, year)
+        become_fresh_clone(pyplay, "--depth=1")
         check(judged(pyplay, "-ia,"), {"file": expected})
 
 
@@ -262,3 +272,49 @@ def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_re
     assert (pyplay(*words, "--auto-approve").code, files(pyplay)) == (0, ["a b", "c"])
     again = pyplay(*words, "--auto-approve")
     assert (again.code, "has no resource" in again.err) == (1, True)
+
+
+@pytest.mark.parametrize("merge", ["--squash", "--ff-only"])
+def test_a_plan_from_a_temporary_merge_commit_does_not_stop_later_prunes(pyplay, merge):
+    commit_in(pyplay, 2001)
+    git(pyplay, "branch", "--move", "trunk")
+    git(pyplay, "checkout", "-b", "request")
+    pyplay.write({"group_vars/all.yml": "wanted: true"})
+    write(pyplay, {"tasks": [copy("{{ item }}", loop=["a", "b"]), copy("c", when="wanted is defined")]})
+    commit_in(pyplay, 2002)
+    git(pyplay, "checkout", "--detach", "trunk")
+    git(pyplay, "merge", "--no-ff", "--no-commit", "request")
+    commit_in(pyplay, 2003)
+    assert pyplay("plan", "site.yml", "-ia,", "-clocal", "-ohome/site.plan").code == 0
+    git(pyplay, "checkout", "trunk")
+    git(pyplay, "merge", merge, "request")
+    if merge == "--squash":
+        commit_in(pyplay, 2004)
+    become_fresh_clone(pyplay)
+    assert pyplay("apply", "home/site.plan").code == 0
+    write(pyplay, {"tasks": [copy("{{ item }}", loop=["a"]), copy("c", when="wanted is defined")]})
+    git(pyplay, "rm", "group_vars/all.yml")
+    commit_in(pyplay, 2005)
+    check(judged(pyplay, "-ia,"), dict.fromkeys("bc", NOT_ASKED_FOR))
+
+
+def test_a_revert_is_not_taken_for_the_older_commit_with_its_tree(pyplay):
+    for year, tasks in enumerate(([copy("file")], [], [copy("file")]), 2001):
+        write(pyplay, {"tasks": tasks})
+        commit_in(pyplay, year)
+    apply(pyplay, "-ia,")
+    git(pyplay, "reset", "--hard", "HEAD~")
+    become_fresh_clone(pyplay)
+    check(judged(pyplay, "-ia,"), {"file": "which this checkout lacks"})
+
+
+def test_a_vars_file_with_a_mistyped_new_name_is_not_deleted(pyplay):
+    pyplay.write({"group_vars/all.yml": "sites:\n- first\n- b\n"})
+    write(pyplay, {"tasks": [copy("{{ item }}", loop="{{ sites | default([]) }}")]})
+    commit(pyplay)
+    apply(pyplay, "-ia,")
+    git(pyplay, "mv", "group_vars/all.yml", "group_vars/ungruped.yml")
+    check(judged(pyplay, "-ia,"), dict.fromkeys(["first", "b"], "renamed to group_vars/ungruped.yml"))
+    git(pyplay, "mv", "group_vars/ungruped.yml", "group_vars/ungrouped.yml")
+    pyplay.write({"group_vars/ungrouped.yml": "sites:\n- first\n"})
+    check(judged(pyplay, "-ia,"), {"b": NOT_ASKED_FOR})

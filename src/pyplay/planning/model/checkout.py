@@ -10,10 +10,11 @@ class Checkout(NamedTuple):
 
     Attributes:
         root: The project's directory. Recorded paths are relative to it, and so are the same in all checkouts.
-        commit: The commit that is checked out.
+        commit: The commit that is checked out. For a merge that adds nothing to its branch, it is the branch's commit.
         time: When that was committed, in seconds since the epoch.
         edits: A digest of the names of the files with uncommitted changes, or "" if there are none.
         place: A digest that tells this checkout from others.
+        tree: The tree of the commit, by which it is recognized after a squash merge.
     """
 
     root: str = ""
@@ -21,3 +22,4 @@ class Checkout(NamedTuple):
     time: int = 0
     edits: str = ""
     place: str = ""
+    tree: str = ""

@@ -9,7 +9,7 @@ import hashlib
 import os
 import subprocess
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.ledger.location import root_of
 from pyplay.planning.model.checkout import Checkout
@@ -18,6 +18,12 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 _SET_FOR_HOOKS = ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")  # they may name another repository
+
+
+class _Commit(NamedTuple):
+    name: str
+    time: int
+    tree: str
 
 
 def git_of(project: Project) -> Git:
@@ -38,13 +44,30 @@ class Git:
 
     def checkout(self) -> Checkout:
         """Return the checkout as it is now."""
-        head = self._ask("rev-list", "--timestamp", "--max-count=1", "HEAD", "--")
+        head = self._commits("--max-count=1", "HEAD")
         if not head or not self._ask("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
             return Checkout(str(self._root))
-        time, commit = head.split()
+        # CI plans on a temporary merge commit. If the branch is then fast-forwarded, only its own commit survives.
+        branch = (each for each in self._commits("--max-count=1", "HEAD^2") if each.tree == head[0].tree)
+        commit = next(branch, head[0])
         edits = self._ask("diff", "--name-only", "HEAD", "--") or ""
         place = _digest(f"{os.uname().nodename} {self._root}")
-        return Checkout(str(self._root), commit, int(time), edits and _digest(edits), place)
+        return Checkout(str(self._root), commit.name, commit.time, edits and _digest(edits), place, commit.tree)
+
+    def _commits(self, *arguments: str) -> list[_Commit]:
+        lines = (self._ask("log", "--no-show-signature", "--format=%H %ct %T", *arguments, "--") or "").splitlines()
+        return [_Commit(name, int(time), tree) for name, time, tree in map(str.split, lines)]
+
+    def counterpart(self, earlier: Checkout) -> str:
+        """Return the commit that a squash or rebase has made of that of `earlier`, or else that commit itself.
+
+        It has the same tree, and is not older: a revert also has the tree of an older commit, but is a new decision.
+        """
+        if not earlier.tree or self._is_ancestor(earlier.commit, "HEAD"):
+            return earlier.commit
+        later = self._commits(f"--max-age={earlier.time}", "HEAD")
+        same = (each.name for each in later if each.tree == earlier.tree)
+        return next((name for name in same if not self._is_ancestor(name, earlier.commit)), earlier.commit)
 
     def lacks(self, earlier: Checkout) -> str:
         """Return what an apply from the checkout `earlier` had and this checkout lacks, or ""."""
@@ -57,7 +80,7 @@ class Git:
         return "" if now.commit and self._follows(earlier, now) else f"the commit {earlier.commit[:10]}"
 
     def _follows(self, earlier: Checkout, now: Checkout) -> bool:
-        if self._is_ancestor(earlier.commit, now.commit):
+        if self._is_ancestor(self.counterpart(earlier), "HEAD"):
             return True
         if self._is_ancestor(now.commit, earlier.commit):
             return False
@@ -83,6 +106,16 @@ class Git:
             self._ask("diff", "--cached", *deletions, since or "HEAD", "--", path)
             or self._ask("log", "--format=", *deletions, f"{since}..HEAD" if since else "HEAD", "--", path)
         )
+
+    def new_name(self, path: str, since: str) -> str:
+        """Return the path to which the file `path` has been renamed after the commit `since`, or ""."""
+        renames = "--cached", "--find-renames", "--diff-filter=R", "--name-status", "-z", "--end-of-options"
+        fields = (self._ask("diff", *renames, since or "HEAD", "--") or "").split("\0")
+        top = self._directory / (self._ask("rev-parse", "--show-cdup") or "")
+        for old, new in zip(fields[1::3], fields[2::3], strict=True):
+            if os.path.relpath(top / old, self._root) == path:
+                return os.path.relpath(top / new, self._root)
+        return ""
 
     def _ask(self, *arguments: str) -> str | None:
         """Return what git prints, or None if it fails."""

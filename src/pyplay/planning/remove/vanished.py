@@ -71,7 +71,7 @@ class Comparison:
 
     def shortfall(self, record: ReadRecord | None, inventory_sources: str) -> Shortfall:
         """Return the shortfall for a claim with this `record`, whose `Claim.sources` is `inventory_sources`."""
-        commit = record.checkout.commit if record else ""
+        commit = self._git.counterpart(record.checkout) if record else ""
         then = defaultdict[tuple[str, str], set[str]](set)
         for kind, name, source in record.reads if record else ():
             # Without this shortcut, the `host_vars` file of each host would be compared with those of all others.
@@ -114,7 +114,16 @@ class Comparison:
         if (now.kind, source) in phrases:
             return phrases[now.kind, source].format(now.name)
         phrase = self._missing_file(source, now)
-        return "" if not phrase or self._git.has_deleted(source, commit) else phrase
+        if not phrase or not self._git.has_deleted(source, commit):
+            return phrase
+        new = self._git.new_name(source, commit) if now.kind == read_log.VARIABLE else ""
+        return (
+            f"the file {source} was renamed to {new}, which is not in use" if new and new not in self._sources else ""
+        )
+
+    @cached_property
+    def _sources(self) -> set[str]:
+        return {now.source for reads in self._reads.values() for now in reads.values()}
 
     def _missing_file(self, path: str, now: Read) -> str:
         if now.kind == read_log.FILES:
