@@ -81,6 +81,8 @@ def uses() -> Iterator[Use]:
 
 def uses_in(path: Path) -> Iterator[Use]:
     source = path.read_text()
+    if not re.search(r"\bre\.|late_pattern", source):  # some files, such as the cluster's app, cannot just be imported
+        return
     known = LOCALS | vars(importlib.import_module(".".join(("pyplay", *path.relative_to(ROOT).with_suffix("").parts))))
     for node in ast.walk(ast.parse(source)):
         function = node.func if isinstance(node, ast.Call) else None

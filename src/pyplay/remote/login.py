@@ -16,7 +16,7 @@ traced again only if a path in the trace has changed, or if a task has reported 
 What sshd sets up for a connection lasts as long as that connection, as under Ansible. Python 3.6 and up.
 """
 
-import _signal
+import _signal  # pyright: ignore[reportMissingImports]  # loaded already, unlike `signal`
 import os
 import select
 import sys
