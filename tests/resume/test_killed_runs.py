@@ -67,3 +67,11 @@ def test_edits_and_a_lost_line_are_noticed(site, killed):
     lines = [line for line in log.read_text().splitlines(keepends=True) if "progress" in line[:12]]
     log.write_text("".join(lines[:2] + lines[3:]))
     assert "damaged" in site.refusal("--yes")
+
+
+@pytest.mark.parametrize("strategy", ["free", "graph"])
+def test_a_kill_in_a_rescue_under_other_strategies(site, killed, strategy):
+    guarded = {"block": [say("one"), {"command": "false"}], "rescue": [say("two"), kill("first"), say("three")]}
+    killed(play(guarded, hosts="a", strategy=strategy))
+    site.resume("--yes")
+    assert site.log() == {"a": ["three"]}
