@@ -121,7 +121,16 @@ def test_every_option_has_an_effect_and_is_in_the_manual():
     names = {
         name for kind in (values.RunOptions, values.PlanOptions, values.ApplyOptions) for name in get_type_hints(kind)
     }
-    assert names - set(REQUEST_FIELDS) == {"on_event", "cancel", "cwd", "env", "out", "strict", "allow_newer"}
+    assert names - set(REQUEST_FIELDS) == {
+        "on_event",
+        "cancel",
+        "cwd",
+        "env",
+        "out",
+        "strict",
+        "allow_newer",
+        "allow_unplanned_commands",
+    }
     assert not [name for name in names if f"`{name}`" not in MANUAL]
 
 
