@@ -13,7 +13,7 @@ from timing import is_linear
 
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.remove.replacements.extent import outermost
-from pyplay.planning.render.former_secrets import without_former_secrets
+from pyplay.planning.render.former_secrets import FormerSecrets
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
@@ -35,7 +35,8 @@ def test_reports_take_linear_time(name: str, tmp_path: Path) -> None:
 def test_many_old_lines_and_long_new_ones_take_linear_time(piece: str, ends: int) -> None:
     def work(count: int) -> None:
         after = "\n".join(f"a {piece * count}{MASK}{end}" for end in range(ends))
-        without_former_secrets({"before": "\n".join(f"a {n}" for n in range(count)), "after": after})
+        diff = {"before": "\n".join(f"a {n}" for n in range(count)), "after": after}
+        FormerSecrets([diff]).hidden_in(diff)
 
     assert is_linear(work, 500)
 

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.run.project import Project
 
-UNSEEN = "what ansible-core refuses only while it runs; docs/reference/differences.md has those cases"
+UNSEEN = "what ansible-core refuses only while it runs, such as a filter's argument that only pyplay accepts"
 
 
 class PortableCheck:
