@@ -10,6 +10,7 @@ import json
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.libraries import library_command
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.history import trimming
 from pyplay.history.database import writing
@@ -46,7 +47,7 @@ class Sharing:
         try:
             from pyplay.history.postgres import connected  # noqa: PLC0415  # an extra
         except ImportError as error:
-            hint = "install pyplay with its extra: pip install 'pyplay[postgres]'"
+            hint = f"run {library_command('psycopg[binary]')}"
             raise AuthorError.of("shared-history", "a shared history needs psycopg", help=hint) from error
         self._connected = connected
 

@@ -251,7 +251,7 @@ class ExpectedItem:
         skipped = predicted.derived() if None in runs else True not in runs
         return Present({**states, "skipped": skipped, "results": results})
 
-    def variable(self, name: str, before: Present | None) -> Present | None:
+    def present_value(self, name: str, before: Present | None) -> Present | None:
         """Return the present value of the variable `name`, which the item may set. `before` is that before the item."""
         if self._outcomes is None:
             return None

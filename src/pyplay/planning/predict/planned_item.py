@@ -191,7 +191,7 @@ class PlannedItem:
                 if predicted is not None and (self._item.task.register or self._item.task.notify):
                     predicted.present = expected.result(predicted)
         for name, unknown in self._unknown_variables.items():
-            unknown.present = expected.variable(name, unknown.present)
+            unknown.present = expected.present_value(name, unknown.present)
 
     def _second_evaluation(self) -> ReplayKey:
         """Return a replay key under which templates get the same random values and times as in their first run."""
