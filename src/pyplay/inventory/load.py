@@ -19,6 +19,7 @@ from pyplay.inventory.varfiles import VarsFiles
 from pyplay.source import inputs, limits
 from pyplay.source.decoding import NOT_UTF8
 from pyplay.source.paths import suffix
+from pyplay.source.prefixes import short_name
 from pyplay.source.reserved import RESERVED, reserved_variable
 from pyplay.source.shapes import Variables
 from pyplay.startup.dataclass import replace
@@ -82,6 +83,9 @@ def load_inventory(
     for source in sources:
         loader.add(source)
     inventory.unlink_adopted()
+    inventory.unfilled = frozenset(
+        name for name in loader.script_groups if not inventory.groups[name].hosts and not inventory.hosts_in(name)
+    )
     loader.finish()
     return inventory
 
@@ -92,6 +96,7 @@ class _InventoryLoader:
     def __init__(self, context: ParseContext, basedir: str) -> None:
         self.context, self.basedir = context, basedir
         self.inventory = context.inventory
+        self.script_groups: set[str] = set()
         patterns = context.settings.inventory_ignore_patterns
         self.ignored = re.compile("|".join(f"(?:{pattern})" for pattern in patterns)) if patterns else None
 
@@ -195,6 +200,8 @@ class _InventoryLoader:
             name not in ("all", "ungrouped") or part.vars for name, part in fragment.groups.items()
         ):
             self.inventory.empty.add(source)
+        if short_name(name) == "script":
+            self.script_groups.update(map(self.inventory.group_name, fragment.groups.keys() - {"all", "ungrouped"}))
         for warning in warnings:
             self.context.on_warning(warning)
         for variable, origin in fragment.bad_variable_names():

@@ -43,12 +43,15 @@ class Inventory:
         parsed: Each file or host list that was tried as a source, and whether it could be read.
         empty: The sources that were read, but define no host and no group.
         incomplete: By source, what it lacked although it was read.
+        unfilled: The groups that a script lists, but that have no hosts.
         vars_files: The `group_vars` and `host_vars` next to the inventory sources, in the order of the sources.
         precedence: The order of the layers of group variables.
         merging: Whether `hash_behaviour` is `merge`.
         replace_invalid: Whether characters that are invalid in a variable name are replaced by `_` in group names.
         mismatch: What to do about a pattern that matches nothing: `warning`, `error` or `ignore`.
     """
+
+    unfilled: frozenset[str] = frozenset()  # older checkpoints lack it
 
     def __init__(
         self,

@@ -146,12 +146,23 @@ def _matching_names(inventory: Inventory, pattern: str | Sequence[str], on_warni
         cached = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, warnings.append), warnings)
     for warning in cached[1]:
         read_log.note(read_log.PATTERN, warning.message)
+    if inventory.unfilled and read_log.READS.get() is not None:
+        _note_unfilled_groups(inventory, pattern)
     if on_warning and inventory.mismatch != "ignore":
         if cached[1] and inventory.mismatch == "error":
             raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in cached[1]])
         for warning in cached[1]:
             on_warning(warning)
     return cached[0]
+
+
+def _note_unfilled_groups(inventory: Inventory, pattern: str | Sequence[str]) -> None:
+    """Note the groups from which `pattern` takes its hosts, if a script has left them empty."""
+    match = _Matcher(inventory, origin_of(pattern), lambda _warning: None)
+    for part in (part for part in split_pattern(pattern) if part not in ("all", "*") and part[0] != "!"):
+        for group in filter(match.compile(match.subscript(part.removeprefix("&"))[0]), inventory.groups):
+            for name in inventory.unfilled.intersection(inventory.descendants(group)):
+                read_log.note(read_log.PATTERN, read_log.UNFILLED.format(name))
 
 
 def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warning: OnWarning) -> list[str]:

@@ -14,10 +14,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.inventory.fragment import Fragment, GroupPart
+from pyplay.inventory.model import merge_vars
 from pyplay.inventory.trust import plain, trusted
 from pyplay.source import inputs
 from pyplay.source.decoding import explain_failed_start
 from pyplay.source.shapes import as_list, as_mapping
+from pyplay.source.text import SourceMap
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -135,7 +137,7 @@ class _Script:
         if variables is not None:
             if not isinstance(variables, Mapping):
                 raise self.error(f"'vars' of group '{name}' is not a mapping")
-            part.vars.update(trusted(variables, self.origin, self.vault))
+            merge_vars(part.vars, self.variables(variables))
 
     def members(self, name: str, part: GroupPart, parts: Mapping[str, Any]) -> None:
         """Add the `hosts` and `children` that the mapping `parts` lists to the group `part`."""
@@ -162,7 +164,14 @@ class _Script:
             return
         if not isinstance(values, Mapping):
             raise self.error(f"the variables of host '{host}' are not a mapping")
-        self.result.add_host(host, None, None, trusted(values, self.origin, self.vault))
+        self.result.add_host(host, None, None, self.variables(values))
+
+    def variables(self, values: Any) -> Any:
+        """Return the trusted `values`. Their names get an origin, since a number or a boolean cannot carry one."""
+        variables = trusted(values, self.origin, self.vault)
+        if isinstance(variables, SourceMap):
+            variables.key_origins = dict.fromkeys(variables, self.origin)
+        return variables
 
     def error(self, message: str, notes: tuple[str, ...] = ()) -> InventoryError:
         """Return an InventoryError for the caller to raise."""

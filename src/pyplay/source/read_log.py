@@ -25,7 +25,7 @@ DIRECTORY = "directory"  # of `include_vars`; each file in it is a source
 ROLE_FILE = "role file"
 OPTION = "option"  # a file that `-e` has named
 GROUP = "group"
-PATTERN = "host pattern"  # noted only if it matches nothing; its name is the warning
+PATTERN = "host pattern"  # noted only if a part of it finds no hosts; its name is a phrase for users
 MEMBERSHIP = "membership"  # a list of groups, such as `group_names`; each group is a source
 HOST = "host"  # the variables of this host were read through `hostvars`
 STATE = "state"  # anything that is not known to be configuration; its name is a phrase for users
@@ -33,6 +33,8 @@ STATE = "state"  # anything that is not known to be configuration; its name is a
 # The sources that are not paths or groups.
 PRESENT, EXTRA_VARS, PROMPT, FACT, TASK, MAGIC = "(present)", "(-e)", "(prompt)", "(fact)", "(task)", "(magic)"
 OF_GROUP = "(group) "  # followed by the name of the group that has the variable
+
+UNFILLED = "the inventory script lists no hosts in the group {}"
 
 Part = tuple[Any, ...]
 """A piece of a playbook: its keyword, and what tells it from others, as in `("option", "dest")`."""

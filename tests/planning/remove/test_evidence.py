@@ -100,6 +100,9 @@ def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
     check(judged(pyplay, *both), {"served": "groups.sh could not be read"})
     pyplay.write({"groups.sh": """#!/bin/sh\necho '{"web": [], "_meta": {"hostvars": {}}}'"""})
     write(pyplay, {"hosts": "web", "tasks": [copy("served")]})
+    check(judged(pyplay, *both), {"served": "lists no hosts in the group web"})
+    pyplay.write({"groups.sh": """#!/bin/sh\necho '{"web": ["b"], "_meta": {"hostvars": {}}}'"""})
+    write(pyplay, {"hosts": "web:!b", "name": "web", "tasks": [copy("served")]})
     check(judged(pyplay, *both), {"served": HOST_HAS_LEFT})
 
 

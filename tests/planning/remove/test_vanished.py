@@ -318,3 +318,28 @@ def test_a_vars_file_with_a_mistyped_new_name_is_not_deleted(pyplay):
     git(pyplay, "mv", "group_vars/ungruped.yml", "group_vars/ungrouped.yml")
     pyplay.write({"group_vars/ungrouped.yml": "sites:\n- first\n"})
     check(judged(pyplay, "-ia,"), {"b": NOT_ASKED_FOR})
+
+
+def test_what_an_inventory_script_leaves_out_has_vanished(pyplay):
+    def script(web, **variables):
+        groups = {"base": ["a", "b"], "never": [], "parent": {"children": ["web", "never"]}}
+        groups["web"] = {"hosts": web, "vars": {"inline": 1}}
+        pyplay.environ["ANSWER"] = json.dumps(groups | {"_meta": {"hostvars": {"a": variables}}})
+
+    pyplay.write({"inv": '#!/bin/sh\necho "$ANSWER"\n'})
+    (pyplay.root / "inv").chmod(0o755)
+    conditions = {
+        "member": "'web' in group_names", "listed": "'a' in groups.web + groups.never", "inline": "inline is defined"
+    }  # fmt: skip
+    tasks = [copy(name, when=condition) for name, condition in conditions.items()]
+    tasks += [copy("{{ item }}", loop="{{ sites | default([]) }}"), copy("flag", when="flag | default(false)")]
+    played = copy("played", when="inventory_hostname == 'a'")
+    write(pyplay, {"hosts": "a", "tasks": tasks}, {"hosts": "par*", "tasks": [played]})
+    script(["a"], sites=["shop", "blog"], flag=True)
+    apply(pyplay, "-iinv")
+    script([])
+    expected = dict.fromkeys([*conditions, "played", "flag", "shop", "blog"], "the inventory script")
+    check(judged(pyplay, "-iinv"), expected)
+    script(["b"], sites=["shop"], flag=False)
+    expected = dict.fromkeys(["member", "listed", "flag", "blog"], NOT_ASKED_FOR) | {"played": HOST_HAS_LEFT}
+    check(judged(pyplay, "-iinv"), expected | {"inline": "`inline` no longer comes from"})

@@ -77,6 +77,9 @@ def portable(read: Read, project: Project, root: str) -> Read:
         path = os.path.relpath(text, root) if text.startswith("/") else text
         return project.secrets.mask(text if path.startswith("../../") else path)
 
+    group = {read_log.GROUP: read.name, read_log.MEMBERSHIP: read.source}.get(read.kind)
+    if group in project.inventory.unfilled:
+        read = read._replace(source="")  # it counts as missing, see `remove.vanished`
     if read.source == read_log.EXTRA_VARS:
         return read._replace(source=read.source + relative(project.extra_vars_files.get(read.name, "")))
     return Read(read.kind, relative(read.name), read.source if read.source[:1] == "(" else relative(read.source))

@@ -3,6 +3,9 @@
 A source has *vanished* if it answered then, and is still asked for but absent now: a forgotten `-e`, an unset
 environment variable, a missing file or group. What the playbook makes of its absence is not the user's decision. A
 source that is still there and now says something else is such a decision, and so is a file that git shows as deleted.
+
+Nobody sees which inputs an inventory script lacks. So a variable that it no longer returns has vanished, and so has a
+group that it returns without hosts.
 """
 
 from __future__ import annotations
@@ -14,6 +17,7 @@ from fnmatch import filter as matching
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.inventory.parsers import is_program
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.record.read_records import portable, project_reads
 from pyplay.planning.record.sources import missing_sources
@@ -75,7 +79,7 @@ class Comparison:
         then = defaultdict[tuple[str, str], set[str]](set)
         for kind, name, source in record.reads if record else ():
             # Without this shortcut, the `host_vars` file of each host would be compared with those of all others.
-            if kind != read_log.VARIABLE or not self._exists(source):
+            if kind != read_log.VARIABLE or source in self._scripts or not self._exists(source):
                 then[kind, name].add(source)
         compared = (pair for name in {*then, *self._required} for pair in self._reads[name].items())
         doubts = {read: doubt for read, now in compared if (doubt := self._doubt(now, then, commit))}
@@ -88,7 +92,8 @@ class Comparison:
     def _doubt(self, now: Read, then: Mapping[tuple[str, str], set[str]], commit: str) -> str:
         """Return which source of the read `now` has vanished, or "". `then` has the earlier sources of each name."""
         if (sources := then.get((now.kind, now.name))) is None:
-            return "" if now.source else _MUST_EXIST.get(now.kind, "").format(now.name)
+            phrase = self._group_phrase(now.name) if now.kind == read_log.GROUP else _MUST_EXIST.get(now.kind, "")
+            return "" if now.source else phrase.format(now.name)
         extra_file = now.source.removeprefix(read_log.EXTRA_VARS)
         if extra_file != now.source and (read_log.OPTION, extra_file) not in then:
             return ""  # the user has given the value with this command, directly or in a new file
@@ -98,8 +103,9 @@ class Comparison:
     def _absence(self, source: str, now: Read, commit: str) -> str:
         """Return a phrase if `source`, which once answered the read `now`, has vanished."""
         if now.kind == read_log.MEMBERSHIP or source.startswith(read_log.OF_GROUP):
-            group = source.removeprefix(read_log.OF_GROUP)
-            return "" if group in self._project.inventory.groups else _MUST_EXIST[read_log.GROUP].format(group)
+            group, inventory = source.removeprefix(read_log.OF_GROUP), self._project.inventory
+            is_missing = group not in inventory.groups or group in inventory.unfilled
+            return self._group_phrase(group).format(group) if is_missing else ""
         if source.startswith(read_log.EXTRA_VARS):
             file = source.removeprefix(read_log.EXTRA_VARS)
             if file in self._extra_files or (file and self._git.has_deleted(file[1:], commit)):
@@ -109,10 +115,24 @@ class Comparison:
             (read_log.VARIABLE, read_log.PROMPT): "the prompt for `{}` was not answered",
             (read_log.VARIABLE, read_log.FACT): "the fact `{}` was not gathered",
             (read_log.ENVIRONMENT, read_log.PRESENT): "the environment variable {} is not set, or empty",
-            (read_log.GROUP, read_log.PRESENT): _MUST_EXIST[read_log.GROUP],
+            (read_log.GROUP, read_log.PRESENT): self._group_phrase(now.name),
         }
         if (now.kind, source) in phrases:
             return phrases[now.kind, source].format(now.name)
+        if now.kind == read_log.VARIABLE and source in self._scripts:
+            return f"`{now.name}` no longer comes from the inventory script {source}"
+        return self._lost_file(source, now, commit)
+
+    def _group_phrase(self, group: str) -> str:
+        return read_log.UNFILLED if group in self._project.inventory.unfilled else _MUST_EXIST[read_log.GROUP]
+
+    @cached_property
+    def _scripts(self) -> set[str]:
+        paths = filter(is_program, self._project.inventory.parsed)
+        return {portable(Read(read_log.FILE, path), self._project, self._root).name for path in paths}
+
+    def _lost_file(self, source: str, now: Read, commit: str) -> str:
+        """Return a phrase if the file `source` is missing, unless git shows that this is on purpose."""
         phrase = self._missing_file(source, now)
         if not phrase or not self._git.has_deleted(source, commit):
             return phrase
