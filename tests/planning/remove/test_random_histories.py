@@ -18,6 +18,7 @@ from collections import defaultdict
 from copy import deepcopy
 from dataclasses import replace
 from functools import partial
+from itertools import count
 from pathlib import Path
 
 import pytest
@@ -32,6 +33,7 @@ NUMBERS = st.integers(0, 20)
 CHANGES = st.lists(
     st.tuples(st.sampled_from((*EDITS, "delete", "item", "by hand")), NUMBERS, NUMBERS), min_size=1, max_size=4
 )
+SECONDS = count(1_700_000_000)  # of two commits with the same tree, only the date tells which is older
 STACKS = st.sampled_from((PLAYBOOKS[0], PLAYBOOKS[0], *PLAYBOOKS))
 
 
@@ -109,6 +111,7 @@ class History(RuleBasedStateMachine):
         if self.in_git:
             inputs.write(self.pyplay)
             self.git("add", "--all")
+            self.pyplay.environ["GIT_COMMITTER_DATE"] = f"{next(SECONDS)} +0000"
             self.git("commit", "--allow-empty", "--message=edit")
         inputs = inputs.without(withheld)
         inputs.write(self.pyplay)

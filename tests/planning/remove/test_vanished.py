@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import shlex
 import shutil
 import sqlite3
@@ -343,3 +344,29 @@ def test_what_an_inventory_script_leaves_out_has_vanished(pyplay):
     script(["b"], sites=["shop"], flag=False)
     expected = dict.fromkeys(["member", "listed", "flag", "blog"], NOT_ASKED_FOR) | {"played": HOST_HAS_LEFT}
     check(judged(pyplay, "-iinv"), expected | {"inline": "`inline` no longer comes from"})
+
+
+def test_the_printed_commands_work_in_their_order_and_fail_if_the_resource_stays(pyplay):
+    directory = {"file": {"path": "{{ playbook_dir }}/t/d", "state": "directory"}}
+    write(pyplay, {"hosts": "a", "tasks": [{"block": [directory, copy("d/file")], "when": "wanted is defined"}]})
+    apply(pyplay, "-ia,b", "-ewanted=1")
+    lines = (line.partition("remove it with: pyplay")[2] for line in apply(pyplay, "-ia,b", "--prune").splitlines())
+    of_file, of_directory = ([*shlex.split(line), "--auto-approve"] for line in lines if line)
+    for words in (of_directory, [*of_file, "--limit=b"]):
+        done = pyplay(*words)
+        assert (done.code, "Not reverted: " in done.out) == (2, True), done
+    assert (pyplay(*of_file).code, files(pyplay)) == (0, ["d"])
+    assert (pyplay(*of_directory).code, files(pyplay)) == (0, [])
+
+
+def test_a_printed_command_is_not_stopped_by_a_resource_that_is_not_listed(pyplay):
+    tasks = [
+        {"file": {"path": "{{ playbook_dir }}/t/d", "state": "directory"}},
+        {"command": "touch t/d/observed"},
+        {"file": {"path": "{{ playbook_dir }}/t/d/observed", "owner": str(os.getuid())}},
+    ]
+    write(pyplay, {"tasks": [{"block": tasks, "when": "wanted is defined"}]})
+    apply(pyplay, "-ia,", "-ewanted=1")
+    (pyplay.root / "t/d/observed").unlink()
+    words = shlex.split(apply(pyplay, "-ia,", "--prune").partition("remove it with: pyplay")[2].splitlines()[0])
+    assert (words.count("--only"), pyplay(*words, "--auto-approve").code, files(pyplay)) == (2, 0, [])

@@ -22,7 +22,7 @@ from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.dispositions import decide, describe
 from pyplay.planning.remove.memberships import is_still_revoked, with_revocations
 from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
-from pyplay.planning.remove.order import needs_of
+from pyplay.planning.remove.order import in_order, needs_of
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.remove.selection import removal_command
@@ -129,11 +129,13 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         unwanted += (
             (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
         )
+        staying = list[Removal]()
         for kept in _unproven(view, entries) if prunes else ():
             if (name := view.suspects.undecided_task(kept.entry, kept.claim)) is None:
-                unproven.append(_with_command(project, kept))
-            else:  # the apply may well change it, so the plan must not call it an orphan that is kept
-                undecided.add(name)
+                staying.append(kept)
+            elif kept.entry.ownership is not Ownership.OBSERVED:
+                undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
+        unproven += _with_commands(project, staying)
     removals = remover.spare_shared(removals, plan, basis.machines)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
     notes += stack_notes(project, ledger, basis.stack, removals) if prunes else ()
@@ -144,22 +146,34 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     return orphans, unproven
 
 
-def _with_command(project: Project, kept: Removal) -> Removal:
-    return replace(kept, command=removal_command(project.request, kept.entry))
+def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield those of `staying` that pyplay has changed, with commands that work from top to bottom.
+
+    An observed resource is not listed, but keeps what it needs, as `~/.profile` does its owner. So the first command
+    that it would stop names it too, which only drops it from the ledger.
+    """
+    listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
+    positions = {kept.key.id: position for position, kept in enumerate(listed)}
+    named = [[kept.entry] for kept in listed]
+    for entry in (kept.entry for kept in staying if kept.key.id not in positions):
+        if needed := [positions[need] for need in needs_of(entry.key.id, entry.needs) if need in positions]:
+            named[min(needed)].append(entry)
+    for kept, entries in zip(listed, named, strict=True):
+        yield replace(kept, command=removal_command(project.request, entries))
 
 
 def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
     if removal.fate is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
-        removal = _with_command(project, removal)
+        removal = replace(removal, command=removal_command(project.request, [removal.entry]))
     judgement = view.judgement(removal.entry, removal.claim)
     return replace(removal, evidence=judgement.reason if judgement else "")
 
 
 def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
-    """Yield a `KEEP` for each resource that pyplay has changed, and that stays only for lack of evidence."""
+    """Yield a `KEEP` for each resource that stays only for lack of evidence."""
     for entry in entries:
-        if entry.ownership is Ownership.OBSERVED or entry.attributes is None or view.manages(entry):
+        if entry.attributes is None or view.manages(entry):
             continue
         judged = ((claim, view.judgement(entry, claim)) for claim in entry.claims if not claim.implied)
         for claim, judgement in judged:

@@ -67,9 +67,12 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
                     remover.print_line(line)
                 return history.ended(_report_unsettled(remover, stack))
             probed = with_actions(naming_handlers(remover.probe(remover.spare_shared(removals), diff=request.diff)))
+            selection = Selection(ledger, stack, request.only)
+            probed = selection.without_heirs(probed)
             code = _confirm(remover, probed, "destroy", notes, ask=not auto_approve)
             if code is None:
                 code = _carry_out_destroy(remover, probed, stack)
+            code = code or _report_not_reverted(remover, selection.not_reverted(probed))
             unsettled_code = _report_unsettled(remover, stack)
             return _ended(history, code or unsettled_code)
 
@@ -198,6 +201,16 @@ def _opened(
 
 def _ended(history: Remembering, code: int) -> int:
     return history.ended(code, "declined" if code == _DECLINED else "")
+
+
+def _report_not_reverted(remover: Remover, names: Sequence[str]) -> int:
+    """Name the resources of `--only` that stay, and return the exit code."""
+    if not names:
+        return 0
+    remover.print_line(f"Not reverted: {join_names(names)}.")
+    if remover.is_limited:
+        remover.print_line("--only reverts nothing on the hosts that --limit leaves out.")
+    return FAILED
 
 
 def _report_unsettled(remover: Remover, stack: str, run: str = "") -> int:

@@ -6,14 +6,16 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import Key, Ownership
 from pyplay.planning.record.editing import matching_entries
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.model.removals import Removal
     from pyplay.run.request import RunRequest
 
 _VALUE_OPTIONS = (
@@ -35,7 +37,7 @@ class Selection:
             if name not in keys:
                 hint = "--only takes a whole key, such as web1:path:/etc/motd; `pyplay ledger list` shows them"
                 raise LedgerError.of("no-entry", f"the stack {stack} has no resource '{name}'", help=hint)
-        self._keys = {keys[name] for name in names}
+        self._keys = {keys[name]: name for name in names}
 
     def has(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the resource is selected, or came along with one that is, as the files of an archive do."""
@@ -43,9 +45,25 @@ class Selection:
             return True
         return any(Key(entry.key.scope, *name) in self._keys for name in claim.along)
 
+    def without_heirs(self, removals: Iterable[Removal]) -> list[Removal]:
+        """Return `removals`, in which a named resource that is kept does not pass to the one that needs it.
 
-def removal_command(request: RunRequest, entry: LedgerEntry) -> str:
-    """Return the command that removes the resource of `entry`, and finds the ledger and hosts as `request` does.
+        It would otherwise go with that one, in a later command that has not named it.
+        """
+        return [replace(each, heir=None) if each.key in self._keys else each for each in removals]
+
+    def not_reverted(self, removals: Iterable[Removal]) -> list[str]:
+        """Return the names of the resources that keep pyplay's changes in spite of the probed `removals`."""
+        reverted = {each.key for each in removals if each.changes or each.gone or _has_nothing_to_revert(each.entry)}
+        return [name for key, name in self._keys.items() if key not in reverted]
+
+
+def _has_nothing_to_revert(entry: LedgerEntry) -> bool:
+    return entry.attributes is None or entry.ownership is Ownership.OBSERVED
+
+
+def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
+    """Return the command that removes the resources of `entries`, and finds the ledger and hosts as `request` does.
 
     Of `-e`, only files are repeated, because a value may be a password.
     """
@@ -56,4 +74,6 @@ def removal_command(request: RunRequest, entry: LedgerEntry) -> str:
             words += [option] if name in _FLAGS else [option, value]
     for value in request.extra_vars:
         words += ["-e", value] if value.startswith("@") else []
-    return shlex.join([*words, "--only", str(entry.shown)])
+    for entry in entries:
+        words += ["--only", str(entry.shown)]
+    return shlex.join(words)
