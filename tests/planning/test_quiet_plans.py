@@ -275,3 +275,25 @@ def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
     text = pyplay("plan", *WORDS).out
     assert "d/old" not in text
     assert re.search(r"1 to create or update, \d to check again; 1 action.$", text), text
+
+
+def test_the_summary_counts_a_previewed_file_as_it_is_listed(pyplay):
+    write_tasks(
+        pyplay,
+        "{name: Source, copy: {dest: '{{ d }}/old', content: new}}",
+        "{slurp: {src: '{{ d }}/old'}, register: read}",
+        "{name: Mirror, copy: {dest: '{{ d }}/mirror', content: '{{ read.content | b64decode }}'}}",
+        **{"d/mirror": "old"},
+    )
+    done = pyplay("plan", *WORDS)
+    assert entries(done) == ["~ Source", "= Mirror"]
+    assert "Plan for 1 host: 1 to update, 1 may change." in done.out
+
+
+def test_touch_is_listed_unless_it_preserves_the_times(pyplay):
+    write_tasks(
+        pyplay,
+        "{name: Keep, file: {path: d/old, state: touch, modification_time: preserve, access_time: preserve}}",
+        "{name: Touch, file: {path: d/old, state: touch}, changed_when: false}",
+    )
+    assert entries(pyplay("plan", *WORDS)) == ["~ Touch"]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.render.folding import folded
-from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, shown_totals
+from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources, shown_totals
 from pyplay.planning.render.removals_text import diff_lines, host_names, removal_lines, totals_text, write_removals
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.shown import one_line
@@ -156,10 +156,7 @@ class PlanText:
     def _shown_resources(self, step: JsonObject) -> list[JsonObject]:
         if step["verdict"] not in ("none", "change"):
             return []
-        resources: list[JsonObject] = step["resources"]
-        if "preview" in step:  # it has the content that `resources` only call unknown
-            previews = {each["id"]: each for each in step["preview"]}
-            resources = [{**previews.get(each["id"], each), "cause": each["cause"]} for each in resources]
+        resources = previewed_resources(step)
         if self._output.verbosity or step["replacement"]:
             return resources
         changing = [each for each in resources if each["change"] != "none"]

@@ -48,19 +48,30 @@ def shown_totals(document: JsonObject) -> Counter[str]:
     totals = Counter[str](document["totals"])
     for group in document["groups"]:
         for step in group["steps"] if group["status"] == "planned" else ():
-            for name, count in _recounted(step).items():
-                totals[name] -= count * len(group["hosts"])
-                totals["actions" if is_expected_handler(step) else "rechecked"] += count * len(group["hosts"])
+            difference = _shown_totals_of(step)
+            difference.subtract(_totals_of(step))
+            totals.update({name: count * len(group["hosts"]) for name, count in difference.items()})
     return totals
 
 
-def _recounted(step: JsonObject) -> Counter[str]:
-    """Return the part of the document's totals that the text does not list under that name."""
-    if step.get("quiet") or is_expected_handler(step):
-        return _totals_of(step)
-    if step["verdict"] == "change" and not step["replacement"]:  # of five packages, only the new one is listed
-        return Counter(may_change=_totals_of(step)["may_change"])
-    return Counter()
+def previewed_resources(step: JsonObject) -> list[JsonObject]:
+    """Return the resources of `step` as in its preview, which has the content that they only call unknown."""
+    previews = {each["id"]: each for each in step.get("preview", ())}
+    return [{**previews.get(each["id"], each), "cause": each["cause"]} for each in step["resources"]]
+
+
+def _shown_totals_of(step: JsonObject) -> Counter[str]:
+    """Like `_totals_of`, but under the names by which the text lists `step`."""
+    totals = _totals_of(step)
+    if is_expected_handler(step):
+        return Counter(actions=totals.total())
+    if step.get("quiet"):
+        return Counter(rechecked=totals.total())
+    if totals and step["verdict"] == "change" and not step["replacement"]:
+        totals = _totals_of({**step, "resources": previewed_resources(step)})
+        if totals["unsettled"]:  # of five packages, only the new one is listed
+            return Counter(unsettled=totals["unsettled"], rechecked=totals["may_change"])
+    return totals
 
 
 def _totals_of(step: JsonObject) -> Counter[str]:
