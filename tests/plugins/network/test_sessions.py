@@ -57,6 +57,44 @@ def test_resume_enters_the_mode_again_in_which_a_loop_has_stopped(rack):
     assert [line for line in switch.heard if line in loop] == loop + lines
 
 
+def test_a_loop_does_not_go_on_outside_the_mode_that_it_has_lost(rack):
+    async def hang_up_once(_):
+        del switch.answers["logging host one"]
+        raise EOFError
+
+    switch, loop = rack.add(), ["configure terminal", "logging host one", "logging host two", "end"]
+    switch.answers["logging host one"] = hang_up_once
+    output = rack.play(f"- {{ansible.netcommon.cli_command: {{command: '{{{{ item }}}}'}}, loop: {loop}}}", code=2)
+    assert "uncommitted work (configuration mode)" in output
+    rack.run("resume", "--yes")
+    assert [line for line in switch.heard if line in loop] == loop[:2] + loop
+
+
+def test_a_session_that_ends_between_tasks_fails_the_commit_but_not_the_rescue(rack):
+    class Leaving(Shell):
+        async def ask(self, prompt, *, echo=True):
+            if "(config" in prompt:
+                self.write(prompt)
+                raise EOFError
+            return await super().ask(prompt, echo=echo)
+
+    switch = rack.add(shell=Leaving)
+    output = rack.play("""
+        - ansible.netcommon.cli_command: {command: configure terminal}
+        - block: [{ansible.netcommon.cli_command: {command: commit}, retries: 1, delay: 0}]
+          rescue: [{ansible.netcommon.cli_command: {command: show version}}]
+    """)
+    assert "uncommitted work (configuration mode)" in output
+    assert ("commit" in switch.heard, switch.logins) == (False, 2)
+
+
+def test_each_line_of_a_configuration_has_the_whole_timeout(rack):
+    switch = rack.add(command_timeout=3, buffer_read_timeout=0.1)
+    lines = [f"logging host h{number}" for number in range(35)]
+    rack.play(f"- cisco.ios.ios_config: {{lines: {lines}}}")
+    assert [line for line in switch.heard if line in lines] == lines
+
+
 def test_resume_saves_the_lines_that_had_arrived(rack):
     switch, save = rack.add(), "copy running-config startup-config"
     switch.answers[save] = switches.INVALID

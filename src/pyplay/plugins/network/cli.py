@@ -194,6 +194,8 @@ class CliConnection:
             return diff
         if not gate.admits([request]):
             return ""
+        # Each line of a long configuration has the whole timeout.
+        self.link.allow(self.get_option("persistent_command_timeout"))  # pyright: ignore[reportUnknownArgumentType]
         if not shell.unanswered:
             self.link.poll(0)  # what has arrived before a command is no part of its answer
         shell.unanswered += 1

@@ -201,7 +201,7 @@ class Device:
 
         refuse_ahead()
         devices, request, status = self._devices, self._request, CallStatus(CallState.SENT)
-        async with devices.session(self.key, self.file, self.route, request.owner) as session:
+        async with devices.session(self.key, self.file, self.route, request.owner, self._options.task) as session:
             devices.access.before_call()
             request.sent.append(status)
             try:

@@ -11,6 +11,7 @@ from functools import cache, partial
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any
 
+from pyplay.actions.base import ActionRefused
 from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.collection_homes import home_hint
 from pyplay.diagnostics.errors import OptionsError
@@ -44,12 +45,32 @@ _SSH_KEYWORDS = {
 
 @dataclass(slots=True)
 class _Seat:
-    """The place of one session, which tasks take in turn. `owners` are the hosts of those tasks."""
+    """The place of one session, which tasks take in turn.
+
+    Attributes:
+        owners: The hosts of those tasks.
+        uncommitted: What finished calls have left in the session for later ones.
+        failed_task: The task that has failed because the session has ended.
+    """
 
     host: str
     session: Session | None = None
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     owners: set[str] = field(default_factory=set[str])
+    uncommitted: Collection[str] = ()
+    failed_task: Hashable = None
+
+    def report_lost_work(self, task: Hashable) -> None:
+        """Fail one task, with its remaining items and retries, if work has ended with the session.
+
+        In a new session, its commit would succeed and commit nothing. A later task, such as a rescue, may log in.
+        """
+        if self.uncommitted and self.failed_task in (None, task):
+            self.failed_task = task
+            raise ActionRefused(
+                f"the session has ended with uncommitted work ({', '.join(self.uncommitted)}), so nothing more "
+                "was sent; repeat the tasks or items since the last commit"
+            )
 
 
 class Devices:
@@ -108,21 +129,28 @@ class Devices:
 
     @asynccontextmanager
     async def session(
-        self, key: Hashable, file: PluginFile, route: ConnectionOptions, owner: str
+        self, key: Hashable, file: PluginFile, route: ConnectionOptions, owner: str, task: Hashable
     ) -> AsyncGenerator[Session]:
-        """Hold the session with this `key`, which is a new one if the last has ended."""
+        """Hold the session with this `key`, which is a new one if the last has ended. Raises ActionRefused."""
         seat = self._seats.setdefault(key, _Seat(route.host))
         seat.owners.add(owner)
         async with seat.lock:
             if seat.session is None or not seat.session.is_usable:
                 await self._end(seat)
+                seat.report_lost_work(task)
+                seat.uncommitted, seat.failed_task = (), None
                 seat.session = Session(self.plugins, file, Link(self.access.connections, route))
             session = seat.session
             try:
                 yield session
             except asyncio.CancelledError:
+                seat.failed_task = task
                 await session.link.end()
                 raise
+            if session.is_broken_off and not session.is_usable:
+                seat.failed_task = task
+            else:
+                seat.uncommitted = sorted(session.gate.uncommitted)
             if not session.is_usable:
                 await session.link.end()
 
