@@ -270,7 +270,8 @@ class RunEnd(Event):
 
     stats: Mapping[str, HostStats]
     custom: JsonObject
-    artifacts: JsonObject | None = None  # `custom`, never masked: callback plugins pass it on to later jobs
+    # Callback plugins pass the real `custom` on to later jobs. It takes a call, so that no dump of the event has it.
+    reveal_custom: Callable[[], JsonObject] = dict
     interrupted: Sequence[InterruptedTask] = ()
 
 

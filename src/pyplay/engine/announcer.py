@@ -187,14 +187,21 @@ class Announcer:
             for t in sorted(stopped, key=lambda task: task.host)
         )
         self._reporter.run_ended(
-            RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, artifacts=custom, interrupted=tasks)
+            RunEnd(
+                time=time(),
+                subject=self._run,
+                stats=stats,
+                custom=custom,
+                reveal_custom=lambda: custom,
+                interrupted=tasks,
+            )
         )
 
     def playbook_changed(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
         """Announce that one playbook has ended and the next begins."""
         if self._detailed:
             self._reporter.playbook_changed(
-                RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, artifacts=custom)
+                RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, reveal_custom=lambda: custom)
             )
 
     def prompted(self, entry: Mapping[str, Any]) -> None:

@@ -43,7 +43,6 @@ _UNMASKED_FIELDS = frozenset(
         "jobs",
         "handlers",
         "stats",
-        "artifacts",
         "action",
         "code",
         "severity",

@@ -12,7 +12,6 @@
 - {row: "`file` on a broken link", case: '^file: .*nowhere', lines: '^\w+\.(gid|group|mode|owner|size|state|uid): .* for nothing'}
 - {row: "`--diff` for a new directory", case: '^file: .*"state": "directory"', lines: '^first\.diff\.\w+\.(owner|group|mode|attributes): not there'}
 - {row: "`--diff` for a link with `mode`", case: '^(line|block)infile: .*ln -s', lines: 'diff\[1\]\.\w+(\.mode: not there|: not there for \{.mode.: .\d+.\})'}
-- {row: "the value of a `no_log` option", case: '', lines: '^\w+\.[\w.]+: .*(\*{8}|VALUE_SPECIFIED).* for '}
 - {row: "`file` sets times", case: '^file: .*(ln -s nowhere t.*No such file|(?=.*(_time|touch))(?=.*"follow": (false|"no")).*(ln -s \w+ t"|"state": "link"))', lines: 'status: \w+ for failed|time'}
 - {row: "`blockinfile` creates a file", case: '^blockinfile: .*\(\?m\).*bytes-like object, got .NoneType', lines: ''}
 - {row: "`apt`", case: '^apt: .*"deb"', lines: '\.diff\.prepared: .* for .(Selecting|\(Reading)'}

@@ -76,7 +76,7 @@ def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: An
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
         applied, serial = stored(), ledger.serial()
         pyplay("apply", "site.yml", "--auto-approve")
-        assert ledger.serial() == serial + 2, "only its beginning and end"
+        assert ledger.serial() == serial + 4, "only its beginning, what it wanted and read, and its end"
     pyplay.play(FILES, PYPLAY_LEDGER="always", PYPLAY_LEDGER_URL=str(pyplay.root / "other.db"))
     with closing(ledger_at(pyplay.root / "other.db")) as ledger:
         assert stored() == applied

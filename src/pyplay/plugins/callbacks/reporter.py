@@ -59,7 +59,7 @@ class CallbackReporter(Reporter):
 
     def run_ended(self, event: events.RunEnd) -> None:
         """Send the statistics."""
-        self._send("playbook_on_stats", AggregateStats(event.stats, event.artifacts or {}))
+        self._send("playbook_on_stats", AggregateStats(event.stats, event.reveal_custom()))
 
     def prompted(self, event: events.Prompt) -> None:
         """Send a `vars_prompt` entry."""
