@@ -261,6 +261,13 @@ class PlayEnd(Event):
     outcome: PlayOutcome
 
 
+class Unmasked:
+    """Values that a program needs whole. Masking does not look inside, and no dump of an event shows them."""
+
+    def __init__(self, values: JsonObject) -> None:
+        self.values = values
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunEnd(Event):
     """The run has ended. `stats` holds the recap's counts by host, and `custom` the values from `set_stats`.
@@ -270,8 +277,7 @@ class RunEnd(Event):
 
     stats: Mapping[str, HostStats]
     custom: JsonObject
-    # Callback plugins pass the real `custom` on to later jobs. It takes a call, so that no dump of the event has it.
-    reveal_custom: Callable[[], JsonObject] = dict
+    real_custom: Unmasked | None = None  # for callback plugins, which pass it on to later jobs
     interrupted: Sequence[InterruptedTask] = ()
 
 

@@ -34,6 +34,7 @@ from pyplay.contract.events import (
     RunStart,
     Subject,
     TaskStart,
+    Unmasked,
     Warned,
 )
 from pyplay.contract.messages import Activity
@@ -192,7 +193,7 @@ class Announcer:
                 subject=self._run,
                 stats=stats,
                 custom=custom,
-                reveal_custom=lambda: custom,
+                real_custom=Unmasked(custom),
                 interrupted=tasks,
             )
         )
@@ -201,7 +202,7 @@ class Announcer:
         """Announce that one playbook has ended and the next begins."""
         if self._detailed:
             self._reporter.playbook_changed(
-                RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, reveal_custom=lambda: custom)
+                RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, real_custom=Unmasked(custom))
             )
 
     def prompted(self, entry: Mapping[str, Any]) -> None:

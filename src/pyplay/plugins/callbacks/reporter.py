@@ -59,7 +59,8 @@ class CallbackReporter(Reporter):
 
     def run_ended(self, event: events.RunEnd) -> None:
         """Send the statistics."""
-        self._send("playbook_on_stats", AggregateStats(event.stats, event.reveal_custom()))
+        custom = event.real_custom.values if event.real_custom else event.custom
+        self._send("playbook_on_stats", AggregateStats(event.stats, custom))
 
     def prompted(self, event: events.Prompt) -> None:
         """Send a `vars_prompt` entry."""
