@@ -13,6 +13,7 @@ from stopping_site import RUN, Site, gate, play, say
 
 from pyplay import api
 from pyplay.cli.edge import run_command
+from pyplay.history.queries import later_changes
 
 DAY = 86400
 TAGS, CHECK = {"is_whole": False}, {"check_mode": True}
@@ -52,6 +53,21 @@ def test_states(state, rows, history, expected, success) -> None:
         record(state, str(number), {"Task": {"a": result}}, 1000 + number, **head)
     (row,) = rows("-i", "a,")
     assert (row["states"], row["last_success"] and row["last_success"]["id"]) == ([expected], success)
+
+
+def test_a_success_does_not_mend_what_an_overlapping_run_breaks_afterwards(state, rows) -> None:
+    record(state, "0", {"Task": {"a": {"status": "failed", "seconds": 60}, "b": "failed"}}, 1000)
+    record(state, "1", {"Task": {"a": "ok", "b": "ok"}}, 1010)
+    assert states(rows("-i", "a,b")) == {"a": "failed", "b": "ok"}
+    record(state, "2", {"Task": {"a": "ok", "b": "ok"}}, 1100, **TAGS)
+    assert states(rows("-i", "a,b")) == {"a": "incomplete", "b": "ok"}
+
+
+def test_a_run_that_began_earlier_can_change_a_host_later(state) -> None:
+    changed = {"status": "changed", "path": "/etc/motd"}
+    record(state, "0", {"Task": {"a": {**changed, "seconds": 60}, "b": changed}}, 1000)
+    record(state, "1", {"Task": {"a": "failed", "b": "failed"}}, 1010)
+    assert later_changes("1", {"a", "b"}) == {"a": "0"}
 
 
 def test_stale_hosts_names_and_exit_codes(state, status) -> None:

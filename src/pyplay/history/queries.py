@@ -270,8 +270,16 @@ def known_runs(after: str) -> set[str]:
 
 
 def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
-    """Return for each of `hosts` the newest run after `run_id` that changed it, or None if that run is not known."""
-    query = "SELECT host, max(id) FROM runs JOIN changes USING (run) WHERE id > ? AND NOT predicted GROUP BY host"
+    """Return for each of `hosts` the newest run after `run_id` that changed it, or None if that run is not known.
+
+    A run that began earlier counts if it made the change after `run_id` had begun.
+    """
+    query = (
+        "SELECT c.host, max(other.id) FROM runs own CROSS JOIN runs other "
+        "CROSS JOIN changes c ON c.run = other.run LEFT JOIN results r ON (r.run, r.result) = (c.run, c.result) "
+        "WHERE own.id = ? AND other.id != own.id AND NOT predicted AND (other.id > own.id OR other.ended > own.began) "
+        "AND (other.id > own.id OR other.began + (start_ms + duration_ms) / 1000.0 > own.began) GROUP BY c.host"
+    )
     try:
         with reading(state_directory(os.environ)) as database:
             if database.execute("SELECT 1 FROM runs WHERE id = ?", (run_id,)).fetchone() is None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase
-from functools import lru_cache
+from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.history.findings import CHECK, DRIFT, FAILURE, HANDLER, RUN, SUCCESS
@@ -15,7 +15,7 @@ from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     Aspects = dict[str, sqlite3.Row]  # the newest finding of each aspect
 
@@ -51,7 +51,9 @@ def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, str], wanted:
     addresses = {one_line(host): address for host, address in hosts.items()}
     latest: dict[str, dict[int, Aspects]] = {}
     drifts: dict[str, sqlite3.Row] = {}
-    for finding in database.execute("SELECT * FROM latest ORDER BY began, id"):
+    last_results = cache(partial(_last_results, database))
+    query = "SELECT latest.*, ended FROM latest LEFT JOIN runs USING (id) ORDER BY latest.began, id"
+    for finding in database.execute(query):
         number, host, address, aspect = finding[:4]
         if not _is_same_machine(addresses.get(host), address):
             continue
@@ -65,7 +67,8 @@ def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, str], wanted:
         own = latest.get(name) or {0: {}}
         for number in sorted(own, key=lambda number: playbooks.get(number, ())):
             project, playbook = playbooks.get(number, (None, None))
-            row = _row(own[number], drifts.get(name), wanted.stale_before)
+            failure = _open_failure(own[number], last_results)
+            row = _row(own[number], failure, drifts.get(name), wanted.stale_before)
             if not wanted.states or not set(wanted.states).isdisjoint(row["states"]):
                 rows[name, number] = {"host": host, "project": project or None, "playbook": playbook, **row}
     if wanted.with_recent:
@@ -97,13 +100,37 @@ def _is_same_machine(now: str | None, recorded: str) -> bool:
     return now is not None and (now == recorded or not now or not recorded)
 
 
-def _row(aspects: Aspects, drift: sqlite3.Row | None, stale_before: float | None) -> Document:
+def _last_results(database: sqlite3.Connection, run_id: str) -> dict[str, float]:
+    """Return the time of each host's last result in a run."""
+    query = (
+        "SELECT host, began + max(start_ms + duration_ms) / 1000.0 "
+        "FROM runs JOIN results USING (run) WHERE id = ? GROUP BY host"
+    )
+    return dict(database.execute(query, (run_id,)))
+
+
+def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, float]]) -> sqlite3.Row | None:
+    """Return the newest failure, unless a complete success has mended it."""
+    failure, success = aspects.get(FAILURE), aspects.get(SUCCESS)
+    if not failure or not success or failure["began"] > success["began"]:
+        return failure
+    if (failure["ended"] or 0) <= success["began"]:
+        return None
+    # The runs overlap, so the one that began first may have been on the host last.
+    failed, succeeded = (last_results(run["id"]).get(run["host"], run["began"]) for run in (failure, success))
+    return failure if failed > succeeded else None
+
+
+def _row(
+    aspects: Aspects, failure: sqlite3.Row | None, drift: sqlite3.Row | None, stale_before: float | None
+) -> Document:
     last, success = aspects.get(RUN), aspects.get(SUCCESS)
+    if failure and last and success and last["id"] == success["id"]:
+        last = failure
     succeeded = success["began"] if success else 0
-    # A complete success has made the planned changes, put back what had drifted, and mended what had failed.
-    planned, drift, failure = (
-        finding if finding and finding["began"] > succeeded else None
-        for finding in (aspects.get(CHECK), drift, aspects.get(FAILURE))
+    # A complete success has made the planned changes, and put back what had drifted.
+    planned, drift = (
+        finding if finding and finding["began"] > succeeded else None for finding in (aspects.get(CHECK), drift)
     )
     pending = sorted(row["result"] for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"])
     result = last["result"] if last else "never"
