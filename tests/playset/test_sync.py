@@ -54,7 +54,7 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
     Path("repo").rename("gone")  # a rollback needs neither the generators nor the repository
     assert "shop: generate:" in site.run("playset sync", 1)
     assert files() == ["good {{ 6 * 7 }} h1 2"]
-    assert site.status()["app-1"]["hosts"] == {"h1": "ok"}
+    assert site.status(code=1)["app-1"]["hosts"] == {"h1": "ok"}
 
 
 @pytest.mark.slow

@@ -105,8 +105,8 @@ class Site:
         assert done.returncode == code, output
         return output
 
-    def status(self):
-        steps = json.loads(self.run("playset status --json"))["steps"]
+    def status(self, code=0):
+        steps = json.loads(self.run("playset status --json", code))["steps"]
         return {each["name"]: each for step in steps for each in step["applications"]}
 
 
