@@ -70,6 +70,51 @@ def test_a_loop_does_not_go_on_outside_the_mode_that_it_has_lost(rack):
     assert [line for line in switch.heard if line in loop] == loop[:2] + loop
 
 
+def test_resume_repeats_a_rejected_item_within_its_mode(rack):
+    switch, loop = rack.add(), ["configure terminal", "logging host one", "logging host two", "end"]
+    switch.answers["logging host one"] = switches.INVALID
+    rack.play(f"- {{ansible.netcommon.cli_command: {{command: '{{{{ item }}}}'}}, loop: {loop}}}", code=2)
+    del switch.answers["logging host one"]
+    rack.run("resume", "--yes")
+    assert [line for line in switch.heard if line in loop] == loop + loop
+
+
+def test_an_apply_keeps_the_handler_of_a_call_that_broke_off(rack, tmp_path):
+    async def hang_up_once(_):
+        del switch.answers["end"]
+        raise EOFError
+
+    switch = rack.add()
+    switch.answers["end"] = hang_up_once
+    (tmp_path / "saving.yml").write_text("""
+        - hosts: all
+          gather_facts: false
+          tasks: [{cisco.ios.ios_config: {lines: [logging host one]}, notify: save}]
+          handlers: [{name: save, command: "touch {{ playbook_dir }}/saved"}]
+    """)
+    rack.write("- meta: noop")
+    rack.run("apply", "saving.yml", "--auto-approve", code=2)
+    rack.run("apply", "saving.yml", "--auto-approve")
+    assert (switch.heard.count("logging host one"), (tmp_path / "saved").exists()) == (1, True)
+
+
+def test_a_refused_login_does_not_use_up_a_plan(rack):
+    class Login(switches.Login):
+        refuses = False
+
+        def validate_password(self, *login):
+            return not self.refuses and super().validate_password(*login)
+
+    switch = rack.add(server={"login": Login})
+    rack.write("- cisco.ios.ios_config: {lines: [logging host one]}")
+    rack.run("plan", "site.yml", "-o", "saved")
+    Login.refuses = True
+    rack.run("apply", "saved", code=2)
+    Login.refuses = False
+    rack.run("apply", "saved")
+    assert switch.heard.count("logging host one") == 1
+
+
 def test_a_session_that_ends_between_tasks_fails_the_commit_but_not_the_rescue(rack):
     class Leaving(Shell):
         async def ask(self, prompt, *, echo=True):

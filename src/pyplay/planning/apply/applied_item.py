@@ -172,6 +172,8 @@ class AppliedItem:
         row = traits_of(item.task.resolved_action)
         if step and (step.verdict is Verdict.READ or (step.harmless and step.expected is Expectation.UNCHANGED)):
             return True  # the plan itself was allowed to run it
+        if self._device.has_failed_probe:
+            return True
         if row.writes_here or item.context.names.action_plugin(item.task) is not None:
             return False  # it can act without a call to the host
         if all(status.state is CallState.NOT_STARTED for status in item.sent):

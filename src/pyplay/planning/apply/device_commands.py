@@ -67,6 +67,7 @@ class DeviceCheck:
         self.steps: Sequence[Step] = ()
         self._device: Device | None = None
         self._is_compared = False
+        self.has_failed_probe = False  # so the call was never made, as after a wrong password
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action behind the gate. Raises HaltError if the gate has stopped it."""
@@ -101,7 +102,9 @@ class DeviceCheck:
                 device.review = None
             elif len(self.steps) == 1 and _has_prediction(self.steps[0]) and not self._is_compared:
                 self._is_compared = True  # a retry finds the device changed by the first attempt
+                self.has_failed_probe = True
                 await self._compare(self.steps[0], device, call)
+        self.has_failed_probe = False
         return await proceed(call)
 
     async def _compare(self, step: Step, device: Device, call: RemoteCall) -> None:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, cast
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
+from pyplay.planning.record.attachments import steps_of
 from pyplay.playbook.addresses import stable_address
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
@@ -14,6 +15,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
+    from pyplay.contract.messages import TaskResult
     from pyplay.engine.batch import Batch
     from pyplay.engine.iterator import PlayIterator
     from pyplay.ledger.store.sql import Ledger
@@ -38,6 +40,13 @@ class PendingNotifications(PendingHandlers):
         """Remember the batch, which knows its handlers."""
         self._batch = cast("Batch", batch)
         self._observer.batch_made(batch)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Keep the handlers of a device's call that has broken off. No later probe can tell that it made a change."""
+        if result.in_doubt and result.uncommitted is not None:
+            names = (name for step in steps_of(result) for name in step.notify)
+            self.add_keys(result.host, notifications(names), task.address)
+        super().result_received(iterator, task, result)
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]

@@ -30,6 +30,7 @@ from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
+from pyplay.shipping.call_status import CallState
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
@@ -167,6 +168,8 @@ class ItemRecorder:
         elif self.ledger_view is not None and any(call.resources for call in fields["calls"]):
             fields["secret"] = holds_secret([task.address, task.label, key, route], item.base.environment.secrets)
             fields |= self._title_and_notifications()
+        elif self.ledger_view is not None and any(status.state is CallState.BROKEN_OFF for status in item.sent):
+            fields |= self._title_and_notifications()  # its handlers stay pending
         return Step(
             arguments=to_stored(item.arguments),
             route=route,
