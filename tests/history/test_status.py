@@ -155,3 +155,25 @@ def test_a_playbook_named_status_runs_and_a_namesake_host_is_another(pyplay, row
     assert "PLAY RECAP" in pyplay("status", "-i", "test").out
     (pyplay.root / "status").unlink()
     assert [states(rows("-i", name)) for name in ("test", "live")] == [{"a": "ok"}, {"a": "never"}]
+
+
+@pytest.mark.long
+def test_a_host_that_stays_unreachable_is_not_ok_although_that_is_ignored(pyplay):
+    pyplay.write(
+        {
+            "hosts": "down ansible_host=127.0.0.1 ansible_port=1\nback ansible_host=127.0.0.1 ansible_port=1",
+            "site.yml": """
+            - hosts: all
+              gather_facts: false
+              tasks:
+                - {ping: {}, ignore_unreachable: true}
+                - {ping: {}, connection: local, when: inventory_hostname == 'back'}
+                - debug:
+        """,
+        }
+    )
+    assert pyplay("-i", "hosts", "site.yml").code == 0
+    assert states(json.loads(pyplay("status", "-i", "hosts", "--json").out)["rows"]) == {
+        "down": "unreachable",
+        "back": "ok",
+    }

@@ -91,11 +91,12 @@ class _Log:
                 host = self._name(name)
                 failures[host] = failures.get(host) or (status if status in _BAD_RESULTS else "")
                 changed[host] += number in changes
+        unreached = {self._name(host) for (host,) in tables.get("unreached", ())}
         unfinished = {self._name(host) for (host,) in tables.get("unfinished", ())}
         is_known = self._outcome in ("ok", "declined") or "concluded" in tables
         for host, failure in failures.items():
             has_finished = has_ended or (is_known and host not in unfinished)
-            result = failure or self._result(has_finished=has_finished)
+            result = failure or ("unreachable" if host in unreached else self._result(has_finished=has_finished))
             for aspect in self._aspects(result, changed[host]):
                 yield host, aspect, result, changed[host]
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.contract.events import Reporter
 from pyplay.history.journal import JournalFile, journal_path
+from pyplay.playbook.action_table import traits_of
 from pyplay.report.diffs import diff_text
 from pyplay.report.failures import failure_reason
 from pyplay.report.lines import item_label
@@ -92,6 +93,7 @@ class HistoryRecorder(Reporter):
         self._tasks: dict[tuple[int, int], int] = {}  # by the ids of the play and the task
         self._tasks_by_name: dict[str, int] = {}
         self._task_count = self._result_count = 0
+        self._out_of_reach: set[str] = set()  # under `ignore_unreachable`, and they have not answered since
         self._free_since: dict[str, float] = {}  # when each host's last task ended
         self._texts: dict[tuple[str, int], dict[str, str]] = {}  # the output so far, by host and task
         self._room = retention.max_bytes  # what is left for further output
@@ -193,6 +195,7 @@ class HistoryRecorder(Reporter):
 
     def host_ended(self, event: HostEnd) -> None:
         """Record a result."""
+        self._note_reach(event)
         result = event.result
         key = event.subject.play, result.task_id
         if key not in self._tasks:
@@ -217,6 +220,13 @@ class HistoryRecorder(Reporter):
     def result_withheld(self, event: HostEnd) -> None:
         """Record the result like any other."""
         self.host_ended(event)
+
+    def _note_reach(self, event: HostEnd) -> None:
+        result = event.result
+        if result.unreachable and result.ignored:
+            self._out_of_reach.add(result.host)
+        elif self._out_of_reach and traits_of(event.action).contacts_host and not (result.skipped or result.delegate):
+            self._out_of_reach.discard(result.host)
 
     def unanswered(self, host: str, task_id: int, name: str) -> None:
         """Record that an error has ended the run while `host` was running a task."""
@@ -281,6 +291,8 @@ class HistoryRecorder(Reporter):
             number = self._add_result(task, stopped.host, "interrupted", times, stopped.state)
             if stopped.changed and not self._run.head.is_plan:
                 journal.add("changes", number, self._name(stopped.host), "", "", self._run.head.check_mode)
+        for host in self._out_of_reach:
+            journal.add("unreached", self._name(host))
         for host, stats in event.stats.items():
             counts = stats.ok, stats.changed, stats.unreachable, stats.failed, stats.skipped
             journal.add("hosts", self._name(host), *counts, stats.rescued, stats.ignored)

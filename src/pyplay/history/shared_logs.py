@@ -35,6 +35,7 @@ _COLUMNS: dict[str, tuple[Any, ...]] = {
     "drift": (str, str, int),
     "hosts": (str, int, int, int, int, int, int, int),
     "unfinished": (str,),
+    "unreached": (str,),
     "concluded": (),
     "end": (_TIME, str, (int, NoneType), str),
 }
