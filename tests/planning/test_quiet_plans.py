@@ -219,10 +219,10 @@ def test_a_read_through_a_link_to_a_changing_file_hides_nothing(pyplay):
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="plans a user of Linux")
-@pytest.mark.parametrize(("name", "is_listed"), [("newcomer", True), ("newcomer-2", False)])
+@pytest.mark.parametrize(("name", "is_listed"), [("pyplay-new", True), ("pyplay-new-2", False)])
 def test_a_command_that_names_a_new_user_hides_nothing(pyplay, name, is_listed):
     read = f"{{command: id {name}, register: r, changed_when: false, failed_when: false}}"
-    write_tasks(pyplay, "{user: {name: newcomer}}", read, "{name: T, command: x, when: r.rc == 0}")
+    write_tasks(pyplay, "{user: {name: pyplay-new}}", read, "{name: T, command: x, when: r.rc == 0}")
     assert ("? T" in entries(pyplay("plan", *WORDS))) == is_listed
 
 

@@ -33,7 +33,8 @@ def test_the_printed_command_runs_the_project_inside_its_directory(tmp_path):
     assert "changed=2" in run(project, home, "site.yml")
     assert (project / "output/hello.txt").read_text().startswith("Hello from localhost")
     assert "changed=0" in run(project, home, "site.yml")
-    assert [path for path in tmp_path.rglob("*") if path.is_file() and project not in path.parents] == []
+    outside = [path for path in tmp_path.rglob("*") if path.is_file() and project not in path.parents]
+    assert outside == [home / ".config/pyplay/key"]  # it encrypts the run's log
     assert "+Goodbye from localhost" in run(project, home, "plan", "site.yml", "-e", "hello_greeting=Goodbye")
 
 

@@ -19,7 +19,7 @@ from pyplay.cli.about import version_option
 def command(directory: str, **_params: Any) -> int:
     """Write a small project into DIRECTORY: an inventory, a playbook, a role and ansible.cfg.
 
-    It runs on this machine, and changes nothing outside DIRECTORY. Existing files are never replaced.
+    Its tasks run on this machine, and change nothing outside DIRECTORY. Existing files are never replaced.
     """
     from pyplay.content.starter import FILES, new_project  # noqa: PLC0415  # --help needs none of it
 
