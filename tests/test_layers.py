@@ -20,6 +20,7 @@ ORDER = (
     "pull",
     "repl",
     "playset",
+    "flows",
     "planning",
     "resume",
     "run",

@@ -9,7 +9,7 @@ from pathlib import Path
 from public_surface import parse
 
 from pyplay.planning.model.codec import encode
-from pyplay.planning.model.records import RECORDS
+from pyplay.planning.model.records import RECORDS, stored_name
 
 RELEASED = parse(Path(__file__).with_name("plan_records.txt").read_text())
 
@@ -20,7 +20,9 @@ def members(kind) -> set[str]:
         return {f"={member.value}" for member in kind}
     if dataclasses.is_dataclass(kind):
         defaults = {
-            field.name: field.default if field.default_factory is dataclasses.MISSING else field.default_factory()
+            stored_name(kind, field.name): field.default
+            if field.default_factory is dataclasses.MISSING
+            else field.default_factory()
             for field in dataclasses.fields(kind)
             if field.init
         }

@@ -123,7 +123,7 @@ def test_orphans_go_in_the_reverse_order_of_need(needs: Needs) -> None:
 def removal(task: int, path: str) -> Removal:
     claim = ledger.Claim(stack="s", host="h", address=str(task))
     return Removal(
-        entry=ledger.LedgerEntry(key=ledger.Key("h", "path", path)), claims=(claim,), fate=Disposition.REMOVE
+        entry=ledger.LedgerEntry(key=ledger.Key("h", "path", path)), claims=(claim,), disposition=Disposition.REMOVE
     )
 
 

@@ -30,7 +30,7 @@ from pyplay.ledger.documents import INTENT
 VICTIMS = ("controller", "worker", "runner", "all")
 NAMES = [f"{kind}{number}" for number in range(5) for kind in ("directory", "new", "old")]
 LOADED = (
-    "planning.flow",
+    "flows.plan_and_apply",
     "planning.file.plan_file",
     "planning.snapshot.recorder",
     "planning.snapshot.taking",

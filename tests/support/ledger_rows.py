@@ -38,7 +38,7 @@ def report(
 ) -> Report:
     """Return the report of a task that asks for all attributes of `after`."""
     change = "none" if before == after else "create" if before is None else "remove" if after is None else "update"
-    wish = {"present": after is not None, "watched": tuple(after or ())}
-    claim = Claim(stack=stack, host=host or key.scope, address=task, machine=key.scope, **wish)
+    desired = {"present": after is not None, "watched": tuple(after or ())}
+    claim = Claim(stack=stack, host=host or key.scope, address=task, machine=key.scope, **desired)
     resource = Resource(id=key.id, change=Change(change), before=before, after=after, **more)
     return Report(key=key, claim=claim, resource=resource)

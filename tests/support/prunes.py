@@ -24,7 +24,7 @@ def apply(pyplay, *words):
 
 
 def judged(pyplay, *words):
-    """Return the fate and the evidence of each file that a prune lists."""
+    """Return the disposition and the evidence of each file that a prune lists."""
     done = pyplay("plan", "site.yml", "-clocal", "--prune", "--json", *words)
     removals = (each for group in json.loads(done.out)["orphans"]["groups"] for each in group["removals"])
     return {each["id"].rpartition("/")[2]: f"{each['fate']}: {each['evidence']}" for each in removals}

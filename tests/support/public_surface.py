@@ -29,7 +29,7 @@ from pyplay.config.catalogue import BASE_SETTINGS
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.config.settings import Settings
 from pyplay.planning.file import archive
-from pyplay.planning.model.records import RECORDS
+from pyplay.planning.model.records import RECORDS, stored_name
 from pyplay.playset.application import Application
 from pyplay.playset.rollout import state
 from pyplay.playset.sync.store import _FORMAT as PLAYSET_FORMAT
@@ -120,7 +120,7 @@ def api():
 def formats():
     """Yield the fields of what is stored as records, under the number of its format."""
     for tag, kind in RECORDS.items():
-        yield f"format plan {archive.FORMAT_VERSION}", [f"{tag}.{name}" for name in _fields(kind)]
+        yield f"format plan {archive.FORMAT_VERSION}", [f"{tag}.{stored_name(kind, name)}" for name in _fields(kind)]
     for kind in (
         Application,
         *map(vars(state).get, ["Deployment", "Health", "Job", "Member", "Override", "Phase", "Rollout"]),

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.edge import run_guarded
 from pyplay.contract.events import Reporter
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.planning import flow, plain_run
+from pyplay.flows import plain_run, plan_and_apply
 from pyplay.planning.render.plan_text import PlanText
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import result_record
@@ -97,8 +97,8 @@ def _serve(verb: str, descriptor: int) -> int:
         return _status(options, _Warnings(descriptor))
     if verb == "plan":
         warnings = _Warnings(descriptor)
-        request = flow.PlanRequest(run=RunRequest.of(options), out=options.get("out"))
-        document, console = flow.plan(request, Caller(reporters=[warnings]))
+        request = plan_and_apply.PlanRequest(run=RunRequest.of(options), out=options.get("out"))
+        document, console = plan_and_apply.plan(request, Caller(reporters=[warnings]))
         PlanText(console.output).write(document)
         warnings.send("end", code=0, document=document)
         return 0
@@ -107,7 +107,7 @@ def _serve(verb: str, descriptor: int) -> int:
     if verb == "run":
         code = plain_run.run(RunRequest.of(options), caller)
     elif verb == "resume":
-        from pyplay.planning.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
+        from pyplay.flows.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
 
         (run,) = options.pop("playbooks")
         names = {"start": "start", "limit": "limit", "done": "done", "check": "is_check", "yes": "is_confirmed"}
@@ -116,7 +116,7 @@ def _serve(verb: str, descriptor: int) -> int:
     else:
         choices = {name: options.pop(name, False) for name in ("strict", "allow_newer", "allow_unplanned_commands")}
         (path,) = options.pop("playbooks")
-        code = flow.apply(flow.ApplyRequest(plan_file=path, overrides=options, **choices), caller)
+        code = plan_and_apply.apply(plan_and_apply.ApplyRequest(plan_file=path, overrides=options, **choices), caller)
     events.send("end", code=code, hosts=events.hosts)
     return code
 

@@ -57,7 +57,7 @@ def _start_zygote(command: str) -> Zygote | None:
 
         if command not in ("plan", "apply") and not preload.may_record_plain_runs():
             return preload.early_zygote()
-        from pyplay.planning.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
+        from pyplay.flows.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
 
         return {"plan": planning_zygote, "apply": applying_zygote}.get(command, recording_zygote)()
     except Exception:  # noqa: BLE001  # the error recurs when the run starts, and is reported then

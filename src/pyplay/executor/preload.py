@@ -2,7 +2,7 @@
 
 The zygote is the process that later forks the workers. Starting it early lets it import the workers' code while the
 controller parses the playbooks. Modules that both processes need are imported once, before the fork.
-`planning.preload` adds those of plans and the ledger.
+`flows.preload` adds those of plans and the ledger.
 """
 
 from __future__ import annotations

@@ -14,8 +14,8 @@ from pyplay.diagnostics.model import AD_HOC
 from pyplay.engine.failed_hosts import FailedHosts
 from pyplay.engine.run import PlaybookRun
 from pyplay.engine.stats import Stats
+from pyplay.flows.plain_run import mode_of
 from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.planning.plain_run import mode_of
 from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.walk import tasks_of
 from pyplay.report.shown import printable

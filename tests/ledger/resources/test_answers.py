@@ -92,10 +92,10 @@ def test_any_field_is_read_or_refused(key: str, value: Any) -> None:
 
 @pytest.mark.parametrize("lie", [{"id": "b"}, {"kind": "user"}])
 def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
-    wish = Declaration(kind="note", identity=["name"]).desired_resources({"name": "a"})
-    answers.check_declared(resources_of([ENTRY]), wish)
+    desired = Declaration(kind="note", identity=["name"]).desired_resources({"name": "a"})
+    answers.check_declared(resources_of([ENTRY]), desired)
     with pytest.raises(BadEntryError):
-        answers.check_declared(resources_of([ENTRY | lie]), wish)
+        answers.check_declared(resources_of([ENTRY | lie]), desired)
 
 
 @pytest.mark.parametrize(
@@ -114,8 +114,8 @@ def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
     ],
 )
 def test_a_shipped_declaration_reads_names_from_arguments(module: str, args: dict[str, Any], expected: Any) -> None:
-    wish = BUILDER.declarations.get(f"community.{module}").desired_resources(args)
-    assert (wish and (wish.names, wish.endpoint, wish.present)) == expected
+    desired = BUILDER.declarations.get(f"community.{module}").desired_resources(args)
+    assert (desired and (desired.names, desired.endpoint, desired.present)) == expected
 
 
 @pytest.mark.parametrize(

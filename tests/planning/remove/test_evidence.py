@@ -32,7 +32,7 @@ def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
 
 def test_only_configuration_is_evidence(pyplay):
     conditions = {
-        "wish": ("on", NOT_ASKED_FOR),
+        "configured": ("on", NOT_ASKED_FOR),
         "decided": (["probe.stat.exists", "on"], NOT_ASKED_FOR),
         "result": ("on or not probe.stat.exists", "`probe` holds the host's state"),
         "derived": ("on or derived", "`derived` comes from 'set_fact'"),
@@ -112,12 +112,12 @@ def test_a_limit_retires_nothing(pyplay):
         "play": "{{ ansible_play_hosts }}",
         "group": "{{ groups.all_up }}",
         "vars": "{{ hostvars | dict2items | selectattr('value.ready', 'defined') | map(attribute='key') }}",
-        "wish": "{{ wanted }}",
+        "configured": "{{ wanted }}",
     }
     tasks = [copy(f"{{{{ inventory_hostname }}}}{{{{ item }}}}.{name}", loop=loop) for name, loop in loops.items()]
     write(pyplay, grouping, {"tasks": tasks})
     apply(pyplay, "-ia,b,", "-e{'wanted': [a, b]}")
-    expected = {f"ab.{name}": "--limit leaves out" for name in loops} | {"ab.wish": NOT_ASKED_FOR}
+    expected = {f"ab.{name}": "--limit leaves out" for name in loops} | {"ab.configured": NOT_ASKED_FOR}
     check(judged(pyplay, "-ia,b,", "-e{'wanted': [a]}", "--limit=a"), expected)
 
 

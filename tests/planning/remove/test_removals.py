@@ -44,7 +44,7 @@ PROTECTED = entry("/d/f", prevent_destroy=True, place="site.yml:3:5")
     ],
 )
 def test_a_directory_goes_only_with_what_it_holds(inner: LedgerEntry, dispositions: list[str]) -> None:
-    assert [f"{each.fate} {each.key.identity}" for each in destroyed(entry("/d"), inner)] == dispositions
+    assert [f"{each.disposition} {each.key.identity}" for each in destroyed(entry("/d"), inner)] == dispositions
 
 
 def test_prevent_destroy_names_rule_place_and_command() -> None:
@@ -72,16 +72,16 @@ def test_prevent_destroy_and_tasks(path: str, change: Change, lifecycle: dict[st
 
 
 @pytest.mark.parametrize(
-    ("host_key", "ends", "fate"),
+    ("host_key", "ends", "disposition"),
     [
         pytest.param("one", False, "keep", id="wanted under its other address"),
         pytest.param("one", True, "remove", id="wanted under neither"),
         pytest.param("another", False, "remove", id="a clone"),
     ],
 )
-def test_one_machine_under_two_addresses(host_key: str, fate: str, *, ends: bool) -> None:
+def test_one_machine_under_two_addresses(host_key: str, disposition: str, *, ends: bool) -> None:
     twin = replace(entry("/d/f"), key=Key("twin", "path", "/d/f"))
     removals = destroyed(entry("/d"), entry("/d/f")) + (destroyed(twin) if ends else [])
     for names in aliases({"h": {"id": "1", "host_key": "one"}, "twin": {"id": "1", "host_key": host_key}}):
         removals = keep_shared(removals, names, lambda scope: {twin.key: twin} if scope == "twin" else {}, None)
-    assert {each.fate for each in removals} == {fate}
+    assert {each.disposition for each in removals} == {disposition}

@@ -39,18 +39,20 @@ def command(**params: Any) -> int:
 
     A saved plan is applied without asking, and accepts only apply, connection, password, forks and output options.
     """
-    from pyplay.planning import flow  # noqa: PLC0415  # --help needs none of it
+    from pyplay.flows import plan_and_apply  # noqa: PLC0415  # --help needs none of it
     from pyplay.planning.file.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
     paths = params["playbooks"]
     choices = {name: params[name] for name in ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands")}
     if not any(map(is_plan_file, paths)):
-        return flow.apply(flow.ApplyRequest(run=o.request(params), **choices), o.caller(params))
+        return plan_and_apply.apply(plan_and_apply.ApplyRequest(run=o.request(params), **choices), o.caller(params))
     if len(paths) > 1:
         raise OptionsError.of("plan-option", "a saved plan cannot be combined with other plans or playbooks")
     overrides = _overrides(click.get_current_context())
-    return flow.apply(flow.ApplyRequest(plan_file=paths[0], overrides=overrides, **choices), o.caller(params))
+    return plan_and_apply.apply(
+        plan_and_apply.ApplyRequest(plan_file=paths[0], overrides=overrides, **choices), o.caller(params)
+    )
 
 
 def _overrides(context: click.Context) -> dict[str, Any]:

@@ -74,7 +74,7 @@ _REFUSED_OPTIONS = {
 @click.argument("playbooks", nargs=-1, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
     """Show what a run would change, and change nothing."""
-    from pyplay.planning import flow  # noqa: PLC0415  # --help needs none of it
+    from pyplay.flows import plan_and_apply  # noqa: PLC0415  # --help needs none of it
 
     check_options(params)
     path, output_format = params["out"], format_of(params)
@@ -93,8 +93,8 @@ def command(**params: Any) -> int:
         run = o.request(params)
     else:
         raise click.MissingParameter(param_type="argument", param_hint="'PLAYBOOK...'")
-    request = flow.PlanRequest(run=run, out=path, brief=output_format != "json", destroy=params["destroy"])
-    document, console = flow.plan(request, o.caller(params))
+    request = plan_and_apply.PlanRequest(run=run, out=path, brief=output_format != "json", destroy=params["destroy"])
+    document, console = plan_and_apply.plan(request, o.caller(params))
     show(document, console.output, output_format)
     if path and (params["destroy"] or any(group["status"] == "planned" for group in document["groups"])):
         console.write_note(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")

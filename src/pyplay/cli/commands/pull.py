@@ -54,7 +54,7 @@ _PULL = (
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check a repository out, and run a playbook from it on this machine."""
-    from pyplay.planning.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.flows.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.pull.checkout import Repository  # noqa: PLC0415
     from pyplay.pull.flow import PullRequest, pull  # noqa: PLC0415
 

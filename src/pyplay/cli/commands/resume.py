@@ -49,7 +49,7 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
         if given - {"run", "check", "yes"}:
             raise click.UsageError("--discard takes only a run and --check")
         return _discard(params["run"], is_check=params["check"])
-    from pyplay.planning.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
+    from pyplay.flows.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
 
     request = ResumeRequest(
         **{name: params[name] for name in ("run", "start", "limit", "done")},

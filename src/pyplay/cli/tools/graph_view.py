@@ -42,9 +42,9 @@ def show_graphs(params: Mapping[str, Any]) -> int:
     """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
     if not params["plan"]:
         return _print_graphs(*open_quietly(o.request(params), o.caller(params)), params, None)
-    from pyplay.planning import flow  # noqa: PLC0415  # slow, and only needed for --plan
+    from pyplay.flows import plan_and_apply  # noqa: PLC0415  # slow, and only needed for --plan
 
-    proposal = flow.restore(params["plan"])
+    proposal = plan_and_apply.restore(params["plan"])
     for name in _OPTIONS_FIXED_BY_PLAN:
         if params[name] and params[name] != proposal.options.get(name):
             option_name = "the playbook" if name == "playbooks" else "--" + name.replace("_", "-")
@@ -56,7 +56,7 @@ def show_graphs(params: Mapping[str, Any]) -> int:
     no_login = dict.fromkeys(("ask_pass", "ask_become_pass", "connection_password_file", "become_password_file"))
     overrides = {name: value for name, value in params.items() if value}
     request = o.request({**proposal.options, **no_login, "verbose": 0, **overrides})
-    with flow.reopened(proposal, lambda: open_quietly(request, o.caller(params))) as (project, console):
+    with plan_and_apply.reopened(proposal, lambda: open_quietly(request, o.caller(params))) as (project, console):
         return _print_graphs(project, console, params, proposal.plan)
 
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.cli import options as o
 from pyplay.engine.listing import as_text, check_plays, list_plays
-from pyplay.planning.loading import load
+from pyplay.flows.loading import load
 from pyplay.run.opening import open_project
 from pyplay.run.variables import LazyVariables
 

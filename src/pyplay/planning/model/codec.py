@@ -19,7 +19,7 @@ from enum import Enum
 from functools import cache
 from typing import Any
 
-from pyplay.planning.model.records import RECORDS, TAGS_OF_0_1
+from pyplay.planning.model.records import RECORDS, STORED_FIELD_NAMES, TAGS_OF_0_1, stored_name
 from pyplay.planning.model.values import Pending
 from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
@@ -109,7 +109,10 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
             return _MAKERS[tag](*data["v"])
         if tag not in _RECORDS:
             raise ValueError(f"unknown tag {tag}")
-        return _RECORDS[tag](**data)
+        record = _RECORDS[tag]
+        for name, stored in STORED_FIELD_NAMES.get(record, {}).items():
+            data[name] = data.pop(stored)
+        return record(**data)
 
     decoder = json.JSONDecoder(object_hook=revive)
     try:
@@ -146,9 +149,9 @@ class _Encoder:
 
     def _record(self, value: Any, kind: Any) -> Any:
         data: dict[str, Any] = {_TAG: _RECORD_TAGS[kind]}
-        for name, default in _fields(kind):
+        for name, stored, default in _fields(kind):
             if (member := getattr(value, name)) is not default:
-                data[name] = member if member.__class__ in _SCALARS else self.data(member)
+                data[stored] = member if member.__class__ in _SCALARS else self.data(member)
         return data if kind.__hash__ is None or isinstance(value, tuple) else self._share(value, data)
 
     def _share(self, value: Any, data: Any) -> dict[str, int]:
@@ -169,8 +172,12 @@ def _as_builtin(value: Any) -> Any:
 
 
 @cache
-def _fields(kind: Any) -> list[tuple[str, Any]]:
-    """Return the name and default of each constructor argument of `kind`."""
+def _fields(kind: Any) -> list[tuple[str, str, Any]]:
+    """Return the name, stored name and default of each constructor argument of `kind`."""
     if dataclasses.is_dataclass(kind):
-        return [(field.name, field.default) for field in dataclasses.fields(kind) if field.init]
-    return [(name, dataclasses.MISSING) for name in getattr(kind, "_fields", ("value",))]
+        return [
+            (field.name, stored_name(kind, field.name), field.default)
+            for field in dataclasses.fields(kind)
+            if field.init
+        ]
+    return [(name, name, dataclasses.MISSING) for name in getattr(kind, "_fields", ("value",))]

@@ -81,6 +81,15 @@ RECORDS: Mapping[str, type] = {
     "watch": Watch,
 }
 
+STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {Removal: {"disposition": "fate"}}
+"""The fields that plan files store under another name than they have in the code."""
+
+
+def stored_name(record: type, field: str) -> str:
+    """Return the name under which plan files store a field of `record`."""
+    return STORED_FIELD_NAMES.get(record, {}).get(field, field)
+
+
 TAGS_OF_0_1: Mapping[str, str] = {
     "pyplay.diagnostics.model:Origin": "origin",
     "pyplay.inventory.fragment:Fragment": "inventory-source",

@@ -52,7 +52,7 @@ class Removal:
     """What happens to the resource of `entry`, now that `claims` have ended.
 
     Attributes:
-        fate: The disposition. Plan files and JSON store it under this name.
+        disposition: What happens to the resource. Plan files and JSON output call it `fate`.
         reason: Why the resource has this disposition, or what remains of it.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
@@ -76,7 +76,7 @@ class Removal:
 
     entry: LedgerEntry
     claims: tuple[Claim, ...]
-    fate: Disposition
+    disposition: Disposition
     reason: str = ""
     rule: UndoRule = field(default_factory=UndoRule)
     former: Attributes | None = None
@@ -114,12 +114,12 @@ class Removal:
     @property
     def changes(self) -> bool:
         """Whether the removal changes the host, and not only the ledger."""
-        return self.fate in (Disposition.REMOVE, Disposition.RESTORE)
+        return self.disposition in (Disposition.REMOVE, Disposition.RESTORE)
 
     @property
     def is_work(self) -> bool:
         """Whether the resource is removed, restored or forgotten."""
-        return self.changes or self.fate is Disposition.FORGET
+        return self.changes or self.disposition is Disposition.FORGET
 
     @property
     def is_implied(self) -> bool:
@@ -156,7 +156,7 @@ class Orphans:
     @property
     def has_failures(self) -> bool:
         """Whether any removal failed when it was tried in check mode."""
-        return any(removal.fate is Disposition.FAIL for removal in self.removals)
+        return any(removal.disposition is Disposition.FAIL for removal in self.removals)
 
 
 class Status(StrEnum):

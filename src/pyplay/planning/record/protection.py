@@ -118,9 +118,9 @@ def check_removals(
     protections = Protections(entries, {}, "")
     verbs = {Disposition.REMOVE: "remove", Disposition.RESTORE: "revert", Disposition.FORGET: "forget"}
     for removal in removals:
-        if removal.fate in verbs and not removal.is_spared and not removal.revoked:
-            whole = removal.fate is Disposition.REMOVE and removal.rule.data
-            yield from protections.against(removal.key, f"{command} would {verbs[removal.fate]}", whole=whole)
+        if removal.disposition in verbs and not removal.is_spared and not removal.revoked:
+            whole = removal.disposition is Disposition.REMOVE and removal.rule.data
+            yield from protections.against(removal.key, f"{command} would {verbs[removal.disposition]}", whole=whole)
 
 
 def refuse(errors: Iterable[Diagnostic]) -> None:

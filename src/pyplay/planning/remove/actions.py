@@ -26,7 +26,9 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
     positions: dict[tuple[str, ...], list[int]] = {}
     for position, removal in enumerate(result):
         # Restoring a resource counts as an update, not a removal.
-        is_destroyed = removal.changes and not removal.revoked and not (undoing and removal.fate is Disposition.RESTORE)
+        is_destroyed = (
+            removal.changes and not removal.revoked and not (undoing and removal.disposition is Disposition.RESTORE)
+        )
         for claim in removal.claims if is_destroyed else ():
             positions.setdefault(claim.claimant, []).append(position)
             if ON_DESTROY in claim.lifecycle and not claim.implied:
@@ -35,7 +37,7 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
         actions, first, last = claim.lifecycle[ON_DESTROY], positions[claim.claimant][0], positions[claim.claimant][-1]
         if not is_map(actions):
             result[first] = replace(
-                result[first], fate=Disposition.FAIL, reason="its actions are encrypted with another key"
+                result[first], disposition=Disposition.FAIL, reason="its actions are encrypted with another key"
             )
             continue
         before = _extended(result[first].before, actions.get("before", ()), claim, result[first])

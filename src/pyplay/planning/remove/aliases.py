@@ -48,7 +48,7 @@ def keep_shared(
     for removal in changing:
         if other := next((name for name in managers[removal.key.id] if name != removal.key.scope), None):
             reason = f"{managers[removal.key.id][other]} manages it on {other}, which is the same machine"
-            by_key[removal.key] = replace(removal, fate=Disposition.KEEP, reason=reason)
+            by_key[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason)
             spared.append(removal.entry)
     keep_needed(by_key, spared)
     return list(by_key.values())

@@ -44,7 +44,7 @@ class ModuleUndo:
         self._expected = {name: applied[name] for name in rule.same if name in applied}
         self._original_args = arguments
         self._unrestorable: list[str] = []
-        if removal.fate is Disposition.REMOVE and not isinstance(rule.remove, bool):
+        if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
             self._undo_options = self._fill_placeholders(rule.remove)
         elif rule.roll_back:
             self._undo_options, self._expected = self._fill_placeholders(rule.roll_back), dict(applied)

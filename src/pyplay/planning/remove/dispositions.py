@@ -97,17 +97,17 @@ def own_disposition(
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
     rule = rule if may_roll_back else replace(rule, roll_back={})
-    removal = Removal(entry=entry, claims=ordered, fate=Disposition.FORGET, rule=rule, with_data=with_data)
+    removal = Removal(entry=entry, claims=ordered, disposition=Disposition.FORGET, rule=rule, with_data=with_data)
     if not entry.is_readable:
-        return replace(removal, fate=Disposition.KEEP, reason="it is encrypted with another key", sealed=True)
+        return replace(removal, disposition=Disposition.KEEP, reason="it is encrypted with another key", sealed=True)
     if not may_roll_back and (not removal.claim.present or entry.attributes is None):
-        return replace(removal, fate=Disposition.RELEASE)
+        return replace(removal, disposition=Disposition.RELEASE)
     if reason := _reason_to_forget(removal):
         return replace(removal, reason=reason)
     removal = replace(removal, kept=(entry.kept,) if entry.kept else ())
     if entry.ownership is Ownership.OWNED:
-        return replace(removal, fate=Disposition.REMOVE)
-    return replace(removal, fate=Disposition.RESTORE, former=entry.original)
+        return replace(removal, disposition=Disposition.REMOVE)
+    return replace(removal, disposition=Disposition.RESTORE, former=entry.original)
 
 
 def _reason_to_forget(removal: Removal) -> str:
@@ -137,14 +137,18 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
     while pending:
         user = pending.pop().entry
         for name in needs_of(user.key.id, user.needs):
-            if name in result and result[name].fate is Disposition.REMOVE:
-                result[name] = replace(result[name], fate=Disposition.FORGET, reason=f"{describe(user)} needs it")
+            if name in result and result[name].disposition is Disposition.REMOVE:
+                result[name] = replace(
+                    result[name], disposition=Disposition.FORGET, reason=f"{describe(user)} needs it"
+                )
                 pending.append(result[name])
     for name, removal in result.items():
         sources = [result.get(item) for claim in removal.claims for item in claim.along]
-        stays = all(item is not None and item.fate is Disposition.FORGET for item in sources)
+        stays = all(item is not None and item.disposition is Disposition.FORGET for item in sources)
         if removal.changes and stays and all(claim.along and claim.implied for claim in removal.claims):
-            result[name] = replace(removal, fate=Disposition.FORGET, reason="the resource that it came with is kept")
+            result[name] = replace(
+                removal, disposition=Disposition.FORGET, reason="the resource that it came with is kept"
+            )
     return list(result.values())
 
 
@@ -159,7 +163,7 @@ def hand_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Re
     The claim passes to `stack`, and is tied to `user` through `Claim.along`. It therefore ends when `user` is removed.
     """
     heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(user,))
-    return replace(removal, fate=Disposition.KEEP, reason=reason, heir=heir)
+    return replace(removal, disposition=Disposition.KEEP, reason=reason, heir=heir)
 
 
 def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:
@@ -172,8 +176,10 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
         user = staying.pop()
         needs = [Key(user.key.scope, *need) for need in needs_of(user.key.id, user.needs)]
         for key in (*needs, *implied_by[user.key.scope, user.key.id]):
-            if key in removals and removals[key].fate is Disposition.REMOVE:
-                removals[key] = replace(removals[key], fate=Disposition.KEEP, reason=f"{describe(user)} needs it")
+            if key in removals and removals[key].disposition is Disposition.REMOVE:
+                removals[key] = replace(
+                    removals[key], disposition=Disposition.KEEP, reason=f"{describe(user)} needs it"
+                )
                 staying.append(removals[key].entry)
 
 
@@ -218,7 +224,7 @@ class _ScopeDecider:
             if name in self.holders
         }
         return [
-            Removal(entry=self._entries[name], claims=item, fate=Disposition.RELEASE)
+            Removal(entry=self._entries[name], claims=item, disposition=Disposition.RELEASE)
             for name, item in ended.items()
             if item
         ]
@@ -233,9 +239,9 @@ class _ScopeDecider:
         """
         needed = self._keep_dependencies(list(self.holders) if orphans else [], orphans)
         used = {
-            name: replace(orphans[name], fate=Disposition.KEEP, reason=f"the task '{task}' uses it")
+            name: replace(orphans[name], disposition=Disposition.KEEP, reason=f"the task '{task}' uses it")
             for name, task in self._wanted.used.items()
-            if name in orphans and name not in self.holders and orphans[name].fate is Disposition.REMOVE
+            if name in orphans and name not in self.holders and orphans[name].disposition is Disposition.REMOVE
         }
         self.holders |= dict.fromkeys(used, "")
         return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans)]
@@ -266,7 +272,7 @@ class _ScopeDecider:
         reason = f"{describe(entry) if entry else 'a new task'} needs it"
         if removal.key.scope != removal.claim.machine and self.holders[user] in ("", removal.claim.stack):
             # It stays an orphan, because the need may end first: an instance can leave its security group.
-            return replace(removal, fate=Disposition.KEEP, reason=reason)
+            return replace(removal, disposition=Disposition.KEEP, reason=reason)
         return hand_over(removal, user, self.holders[user], reason)
 
     def _needed_by(
@@ -290,7 +296,7 @@ class _ScopeDecider:
         return sorted(
             name
             for name in needs & orphans.keys()
-            if orphans[name].fate is Disposition.REMOVE
+            if orphans[name].disposition is Disposition.REMOVE
             or (orphans[name].changes and user in self._parts.get(name.identity, NO_NEIGHBOURS))
         )
 
@@ -298,16 +304,16 @@ class _ScopeDecider:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
         kind, identity = removal.key.id
         may_provide_service = kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)
-        if removal.fate is Disposition.REMOVE and may_provide_service:
+        if removal.disposition is Disposition.REMOVE and may_provide_service:
             removal = replace(removal, neighbours=self._services)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
         file = _file_of(removal.key.id)
         if file in self._wanted.whole:
-            return replace(removal, fate=Disposition.FORGET, reason="another task writes the whole file")
+            return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
         if self._relied_on.get(file, "") > removal.entry.run:
             reason = "a newer task edits this file, and may rely on these lines"
-            return replace(removal, fate=Disposition.FORGET, reason=reason)
+            return replace(removal, disposition=Disposition.FORGET, reason=reason)
         return replace(removal, neighbours=self._parts.get(file, NO_NEIGHBOURS))
 
     def _relies_on_runs_before(self, part: ResourceId) -> str:

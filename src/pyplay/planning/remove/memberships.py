@@ -24,7 +24,7 @@ def with_revocations(
     remover: Remover, view: ScopeView, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
 ) -> list[Removal]:
     """Return the `removals` of a scope, after one for each user who stays but has to leave groups."""
-    leaving = {removal.key for removal in removals if removal.fate is not Disposition.RELEASE}
+    leaving = {removal.key for removal in removals if removal.disposition is not Disposition.RELEASE}
     users = (entry for entry in entries if entry.key.kind == "user" and entry.key not in leaving)
     revocations = {entry.key: removal for entry in users if (removal := _revocation(remover, view, entry))}
     # The ended claims on such a user are released by the next apply. Until then, they say who granted the groups.
@@ -61,7 +61,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
     return Removal(
         entry=entry,
         claims=(claim,),
-        fate=Disposition.RESTORE,
+        disposition=Disposition.RESTORE,
         rule=replace(remover.rule(entry, claim), roll_back={}),
         former={**entry.attributes, "groups": sorted(groups_of(entry.attributes) - granted)},
         evidence=f"leaves {', '.join(sorted(granted))}; {judgement.reason if judgement else NOT_ASKED_FOR}",

@@ -28,8 +28,8 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     if outcome.status is Status.DONE:
         return replace(removal, reason=outcome.reason, diff=outcome.diff, contents=outcome.contents)
     if outcome.status is Status.GONE:
-        reason = "it is already gone" if removal.fate is Disposition.REMOVE else "there is nothing to restore"
-        return replace(removal, fate=Disposition.FORGET, reason=reason, gone=True)
+        reason = "it is already gone" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
+        return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)
     for key in users_named(removal, outcome):
         user = entries.get(key)
         if user is not None and user.claims:
@@ -37,13 +37,15 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
         if key.id in removal.neighbours:  # managed by a new task, so not in the ledger yet
             return hand_over(removal, key.id, "", outcome.reason)
     return replace(
-        removal, fate=Disposition.FORGET if outcome.status is Status.LEFT else Disposition.FAIL, reason=outcome.reason
+        removal,
+        disposition=Disposition.FORGET if outcome.status is Status.LEFT else Disposition.FAIL,
+        reason=outcome.reason,
     )
 
 
 def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
-    if removal.fate is Disposition.KEEP and removal.heir is None:
+    if removal.disposition is Disposition.KEEP and removal.heir is None:
         return entry
     if removal.revoked:
         groups = sorted(groups_of(entry.attributes or {}).difference(removal.revoked))
@@ -55,7 +57,12 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         return replace(
             entry, claims=claims, attributes=removal.former, ownership=Ownership.OBSERVED, original=None, kept=""
         )
-    if removal.fate is Disposition.RELEASE and not claims and removal.claim.present and entry.attributes is not None:
+    if (
+        removal.disposition is Disposition.RELEASE
+        and not claims
+        and removal.claim.present
+        and entry.attributes is not None
+    ):
         return entry  # the task that was to take it over did not run
     return replace(entry, claims=claims)
 

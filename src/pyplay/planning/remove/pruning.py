@@ -98,7 +98,9 @@ def _probe_removals(
     are probed only with `--prune`.
     """
     taken = {removal.key for removal in replaced}
-    others = tuple(each for each in orphans.removals if each.key not in taken or each.fate is Disposition.RELEASE)
+    others = tuple(
+        each for each in orphans.removals if each.key not in taken or each.disposition is Disposition.RELEASE
+    )
     if not orphans.prunes:
         return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
     groups, entries = by_scope(others).items(), remover.ledger.entries
@@ -164,7 +166,7 @@ def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Rem
 
 def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
-    if removal.fate is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
+    if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
         removal = replace(removal, command=removal_command(project.request, [removal.entry]))
     judgement = view.judgement(removal.entry, removal.claim)
     return replace(removal, evidence=judgement.reason if judgement else "")
@@ -178,7 +180,7 @@ def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Remov
         judged = ((claim, view.judgement(entry, claim)) for claim in entry.claims if not claim.implied)
         for claim, judgement in judged:
             if judgement is not None and not judgement.has_ended:
-                yield Removal(entry=entry, claims=(claim,), fate=Disposition.KEEP, evidence=judgement.reason)
+                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=judgement.reason)
                 break
 
 
@@ -225,7 +227,9 @@ def prune(
         return code
     orphans = _without_outdated(orphans, recording)
     if not orphans.has_work and not orphans.has_failures:
-        remover.record(removal for removal in orphans.removals if orphans.prunes or removal.fate is Disposition.RELEASE)
+        remover.record(
+            removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
+        )
         return 0
     waiting = {
         each.key.scope: each.claim.host for each in orphans.removals if each.changes and each.claim.host in unfinished
@@ -251,14 +255,16 @@ def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
         runs = (wanted.of(claim.host, claim.order) for claim in removal.claims)
         return any(run.serial > recording.planned_serial and run.name != recording.run for run in runs)
 
-    current = (each for each in orphans.removals if each.fate is not Disposition.RELEASE or not is_outdated(each))
+    current = (
+        each for each in orphans.removals if each.disposition is not Disposition.RELEASE or not is_outdated(each)
+    )
     return replace(orphans, removals=tuple(current))
 
 
 def _unless_gone(removal: Removal, entry: LedgerEntry | None, run: str) -> Removal:
     """Return `removal`. If a task of `run` has removed the resource itself, only its claims are left to drop."""
     if removal.changes and entry is not None and entry.attributes is None and entry.run == run:
-        return Removal(entry=entry, claims=removal.claims, fate=Disposition.RELEASE, gone=True)
+        return Removal(entry=entry, claims=removal.claims, disposition=Disposition.RELEASE, gone=True)
     return removal
 
 
@@ -279,7 +285,7 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
                 has_changed = now is None or not is_still_revoked(removal, now, run)
             else:
                 has_changed = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
-            if has_changed or (removal.fate is Disposition.REMOVE and removal.key.id in needed):
+            if has_changed or (removal.disposition is Disposition.REMOVE and removal.key.id in needed):
                 reason = f"{describe(then)} is no longer an orphan"
                 remover.report_deviation(f"{scope} no longer matches the plan, and was not pruned: {reason}")
                 break

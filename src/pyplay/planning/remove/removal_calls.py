@@ -123,7 +123,7 @@ class RemovalCall:
         """
         kept, claim = self._undo_data(removal), removal.claim
         is_path = removal.key.kind == "path" and _is_direct(removal)
-        if removal.fate is Disposition.REMOVE and not kind_of(removal.key.kind).is_part:
+        if removal.disposition is Disposition.REMOVE and not kind_of(removal.key.kind).is_part:
             # For a path, the host checks that it belongs to the user who claims to have created it.
             return claim.route if is_path or not _other_creator(removal, kept) else None
         users = set(kept.get("users", ()))
@@ -203,7 +203,7 @@ class RemovalCall:
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         kept = self._undo_data(removal)
         altered = kept.get("altered", removal.entry.attributes or {})
-        if removal.key.kind == "group" and removal.fate is Disposition.REMOVE:
+        if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
             name = removal.key.identity
             leaving = [each.key.identity for each in self._users if _leaves_group(each, name)]
             [outcome] = await self._remove_directly(remote, [{"kind": "group", "id": name, "leaving": leaving}])
@@ -267,7 +267,7 @@ def _leaves_group(user: Removal, group: str) -> bool:
     """Whether the removal `user`, which deletes or restores a user account, takes that user out of `group`."""
     sides = user.entry.attributes or {}, user.former or {}
     now, formerly = (group in (each.get("group"), *groups_of(each)) for each in sides)
-    return user.fate is Disposition.REMOVE or (now and not formerly)
+    return user.disposition is Disposition.REMOVE or (now and not formerly)
 
 
 def _users_in_control(claim: Claim) -> set[str]:
@@ -288,7 +288,7 @@ def _may_be_set_id(attributes: Attributes) -> bool:
 
 
 def _is_direct(removal: Removal) -> bool:
-    return (removal.rule.remove if removal.fate is Disposition.REMOVE else removal.rule.restore) is True
+    return (removal.rule.remove if removal.disposition is Disposition.REMOVE else removal.rule.restore) is True
 
 
 def _item(removal: Removal, kept: JsonObject) -> dict[str, Any]:

@@ -66,7 +66,7 @@ def _by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
 
 def _step_name(removal: Removal) -> str:
     """Return the name under which the history lists `removal`. It has the name of the task that is reverted."""
-    verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.fate, "Revert")
+    verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.disposition, "Revert")
     claim = removal.claim
     return verb if claim.secret else f"{verb}: {claim.title or claim.name or claim.action}"
 
@@ -165,10 +165,10 @@ class Remover:
 
     def _keep_if_undecryptable(self, removal: Removal) -> Removal:
         """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
-        contents = map(self.ledger.content, removal.kept if removal.fate is Disposition.RESTORE else ())
+        contents = map(self.ledger.content, removal.kept if removal.disposition is Disposition.RESTORE else ())
         if any(map(is_original_lost, contents)):
             reason = "its previous content is encrypted with another key"
-            return replace(removal, fate=Disposition.KEEP, reason=reason, sealed=True)
+            return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
         return removal
 
     def probe(self, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
@@ -188,7 +188,7 @@ class Remover:
         leaving = {
             removal.key
             for removal in removals
-            if (removal.changes or removal.fate is Disposition.FORGET)
+            if (removal.changes or removal.disposition is Disposition.FORGET)
             and not any(user.id in removal.neighbours for user in users_by_key.get(removal.key, ()))
         }
         users = {user for named_users in users_by_key.values() for user in named_users} - leaving
@@ -229,7 +229,7 @@ class Remover:
             completed = [(removal, (outcomes or {}).get(removal.key, RemovalAnswer(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
             for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
-                self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.fate] += 1
+                self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.disposition] += 1
                 self.done += [removal] if removal.changes and outcome.status is Status.DONE else []
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
@@ -242,12 +242,12 @@ class Remover:
         not be removed may still need the others. `undoes` names the run that `undo` reverts. If some of that
         is left to do, the ledger notes it.
         """
-        failing = {removal.machine for removal in removals if removal.fate is Disposition.FAIL}
+        failing = {removal.machine for removal in removals if removal.disposition is Disposition.FAIL}
         by_machine = _by_machine(removal for removal in removals if removal.machine not in failing)
         name = "" if operation == "prune" else self.project.run_id  # a prune is part of an apply, which has that id
         run = new_run(stack, operation, name, **origin_of_run(self.project.settings, self.project.request))
         self._code = max(self._code, FAILED if failing else 0)
-        for removal in (removal for removal in removals if removal.fate is Disposition.FAIL):
+        for removal in (removal for removal in removals if removal.disposition is Disposition.FAIL):
             self._add_to_history(removal, (), shown_reason(removal, removal.reason) or "it cannot be reverted")
         for group in by_machine.values():
             if not any(removal.changes for removal in group):
@@ -286,7 +286,7 @@ class Remover:
             is_left = outcome.status is Status.LEFT
             self._code = max(self._code, StaleError.exit_code if is_left else FAILED)
             problem = "no longer matches the plan, and stopped" if is_left else "failed"
-            shown = first_incomplete if is_left else replace(first_incomplete, fate=Disposition.FAIL)
+            shown = first_incomplete if is_left else replace(first_incomplete, disposition=Disposition.FAIL)
             reason = shown_reason(shown, outcome.reason)
             self.print_line(f"{first_incomplete.machine} {problem} at {describe(first_incomplete.entry)}: {reason}")
             self._add_to_history(first_incomplete, (), reason or problem)

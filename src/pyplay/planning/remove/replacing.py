@@ -161,7 +161,7 @@ def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal]
     blocked = [removal for removal in removals if not removal.changes and not removal.gone]
     if replacement.forced and replacement.removes_first and blocked:
         return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
-    if stuck := [removal for removal in blocked if removal.fate is not Disposition.FORGET]:
+    if stuck := [removal for removal in blocked if removal.disposition is not Disposition.FORGET]:
         notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
         resources = replacement.resources if replacement.forced else frozenset[ResourceId]()
         return replace(replacement, resources=resources, change=Change.UPDATE, removals=(), notes=notes)

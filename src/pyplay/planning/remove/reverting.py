@@ -141,8 +141,8 @@ def _explain_absent_resource(removal: Removal) -> Removal:
     Such a resource is not restored, so it is shown as forgotten.
     """
     entry = removal.entry
-    if removal.fate is Disposition.RELEASE and entry.attributes is None and entry.original is not None:
-        return replace(removal, fate=Disposition.FORGET, reason="resources that a task removed are not restored")
+    if removal.disposition is Disposition.RELEASE and entry.attributes is None and entry.original is not None:
+        return replace(removal, disposition=Disposition.FORGET, reason="resources that a task removed are not restored")
     return removal
 
 
@@ -166,15 +166,15 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
                 decided = changes.decide(scope, entries, remover.rule, with_data=request.with_data)
                 decided = [removal for removal in decided if remover.covers(removal.claim)]
                 removals += decided
-                removed = (removal for removal in decided if removal.fate is Disposition.REMOVE)
+                removed = (removal for removal in decided if removal.disposition is Disposition.REMOVE)
                 errors += check_removals(removed, entries, "undo")
             refuse(errors)
             who = run.body["who"]
             remover.print_line(f"Run {run.name} of {stack}, by {who}. Commands and handlers cannot be undone.")
             # The playbook still manages these resources. If one stays on its host, it must stay in the ledger too.
             probed = [
-                replace(removal, fate=Disposition.KEEP)
-                if removal.fate is Disposition.FORGET and (removal.former or not removal.gone)
+                replace(removal, disposition=Disposition.KEEP)
+                if removal.disposition is Disposition.FORGET and (removal.former or not removal.gone)
                 else removal
                 for removal in remover.probe(remover.spare_shared(removals), diff=request.diff)
             ]
@@ -278,8 +278,8 @@ def _left_changed(removals: Sequence[Removal], operation: str) -> int:
     if operation != "undo":
         return 0
     named = (each for each in removals if not (each.claims and each.is_implied))
-    kept = (each for each in named if each.fate is Disposition.KEEP and not each.gone)
-    partly = (each for each in removals if each.fate is Disposition.RESTORE and each.reason)
+    kept = (each for each in named if each.disposition is Disposition.KEEP and not each.gone)
+    partly = (each for each in removals if each.disposition is Disposition.RESTORE and each.reason)
     return len([*kept, *partly])
 
 
@@ -330,7 +330,7 @@ def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iter
             yield f"{name} is no longer in the ledger"
         elif _recorded(new) != _recorded(old):
             yield f"{name} has been recorded again"
-        elif new.fate is not old.fate:
+        elif new.disposition is not old.disposition:
             yield f"{name} has changed"
     yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in now.values())
 

@@ -113,7 +113,7 @@ class RunUndo:
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
-            return removal.fate is Disposition.KEEP
+            return removal.disposition is Disposition.KEEP
         later = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return later and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
@@ -131,11 +131,11 @@ class RunUndo:
         stacks = {claim.stack for claim in current.claims if claim.present} - {first.entry.claims[0].stack}
         if current.run != self._run:
             reason = f"run {current.run} changed it later; undo that run first"
-            return replace(removal, fate=Disposition.KEEP, reason=reason)
+            return replace(removal, disposition=Disposition.KEEP, reason=reason)
         if stacks and first.before is None:
-            return replace(removal, fate=Disposition.KEEP, reason=f"the stack {min(stacks)} also manages it")
+            return replace(removal, disposition=Disposition.KEEP, reason=f"the stack {min(stacks)} also manages it")
         if first.before is None and entry.attributes is None:
-            return replace(removal, fate=Disposition.RELEASE, gone=True)
+            return replace(removal, disposition=Disposition.RELEASE, gone=True)
         return removal
 
     def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:

@@ -39,7 +39,7 @@ def _keepers(removal: Removal, stack: str) -> set[str]:
     """Return the other stacks for whose sake the resource of `removal` stays on its host."""
     if removal.heir is not None:
         return {removal.heir.stack} - {stack}
-    if removal.fate is not Disposition.RELEASE or removal.entry.attributes is None:
+    if removal.disposition is not Disposition.RELEASE or removal.entry.attributes is None:
         return set()
     stacks = {claim.stack for claim in other_claims(removal.entry, removal.claims) if claim.present}
     return set() if stack in stacks else stacks

@@ -172,9 +172,9 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
     for removal in plan.orphans.removals:
-        if removal.fate is not Disposition.RELEASE:
+        if removal.disposition is not Disposition.RELEASE:
             name, needs = " ".join(removal.key.id), tuple(map(" ".join, removal.entry.needs))
-            change = removal.fate if plan.orphans.prunes else "orphan"
+            change = removal.disposition if plan.orphans.prunes else "orphan"
             orphans[removal.key.scope].append(Orphan(name, change, needs))
     return orphans
 

@@ -41,7 +41,7 @@ def orphans_document(
     groups: dict[str, dict[str, Any]] = {}
     for scope, entries in by_scope.items():
         groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})["hosts"].append(hide(scope))
-    counts = Counter(removal.fate for removal in shown)
+    counts = Counter(removal.disposition for removal in shown)
     return {
         "prunes": orphans.prunes,
         "totals": {each.value: counts[each] for each in _SHOWN},
@@ -55,12 +55,12 @@ def _is_shown(removal: Removal) -> bool:
 
     It is hidden if it only changes which task the ledger credits with the resource.
     """
-    return removal.fate in _SHOWN and not (removal.heir is not None and removal.claim.along)
+    return removal.disposition in _SHOWN and not (removal.heir is not None and removal.claim.along)
 
 
 def shown_reason(removal: Removal, reason: str) -> str:
     """Return `reason` for display, or a placeholder if it may quote the secret name of the resource."""
-    may_quote_host = ":" in reason or removal.fate is Disposition.FAIL
+    may_quote_host = ":" in reason or removal.disposition is Disposition.FAIL
     return (
         "(hidden: it may contain a secret)"
         if may_quote_host and (removal.entry.is_hidden or removal.claim.secret)
@@ -71,7 +71,7 @@ def shown_reason(removal: Removal, reason: str) -> str:
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry, claim = removal.entry, removal.claim
-    now, former = entry.attributes or {}, (removal.former or {}) if removal.fate is Disposition.RESTORE else {}
+    now, former = entry.attributes or {}, (removal.former or {}) if removal.disposition is Disposition.RESTORE else {}
     secret = {"content", "password", *entry.secret}
     attributes = [
         {
@@ -86,7 +86,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
     return {
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
-        "fate": removal.fate.value,
+        "fate": removal.disposition.value,
         "reason": hide(shown_reason(removal, removal.reason)),
         "task": _HIDDEN if claim.secret else hide(claim.title or claim.name),
         "implied": removal.is_implied,

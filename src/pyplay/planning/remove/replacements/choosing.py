@@ -156,7 +156,7 @@ class Renewals:
     def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId], ending: Sequence[Claim]) -> str:
         """Return why a forced replacement must not remove this resource, or "". `ending` are its claims that end."""
         name, key = describe(removal.entry), removal.key
-        if removal.fate is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
+        if removal.disposition is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
             return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
         option = kind_of(key.kind).number_option
         if option and (self._steps[number].arguments or {}).get(option) is None:
@@ -198,7 +198,7 @@ class Successors:
         notes = [f"{describe(item)} is not replaced: {why}" for item in old if (why := keep_reasons[item.key.id])]
         leaving = [orphans[name] for name, why in keep_reasons.items() if not why]
         removed = [item for item in leaving if item.changes and step.lifecycle.get("destroy") is not False]
-        removable = (item.entry for item in orphans.values() if item.fate is Disposition.REMOVE)
+        removable = (item.entry for item in orphans.values() if item.disposition is Disposition.REMOVE)
         extent = extent_of([item.key.id for item in removed], removable, with_implied=True)
         removals = [item for name, item in orphans.items() if name in extent]
         keys = {item.key for item in removed}
@@ -261,11 +261,13 @@ class Successors:
         step = self._steps[number]
         if orphan is None:
             return "this plan cannot rule out that a task manages it"
-        is_removable = orphan.fate is Disposition.REMOVE or (orphan.is_spared and orphan.fate is Disposition.FORGET)
+        is_removable = orphan.disposition is Disposition.REMOVE or (
+            orphan.is_spared and orphan.disposition is Disposition.FORGET
+        )
         is_unlabelled = "[]" in step.address + step.key or self._claimant_counts[self._claimants[number]] > 1
         ignores_name = not _NAMING_OPTIONS.isdisjoint(step.lifecycle.get("ignore_changes", ()))
         reasons = {
-            "another task manages it, or might": orphan.fate is Disposition.RELEASE,
+            "another task manages it, or might": orphan.disposition is Disposition.RELEASE,
             "the task needs an id or a unique name": not self._inputs.is_named(step.address),
             "no_log hides which item created it": step.private and self._inputs.loops(step.address),
             "the loop's items need distinct labels": is_unlabelled,
@@ -280,8 +282,8 @@ def _claimed_in(inputs: ReplacementInputs, scope: str) -> Mapping[tuple[str, ...
 
 
 def _needs_one_of(orphan: Removal, resources: Collection[ResourceId]) -> bool:
-    return orphan.fate is not Disposition.RELEASE and any(item in resources for item in orphan.entry.needs)
+    return orphan.disposition is not Disposition.RELEASE and any(item in resources for item in orphan.entry.needs)
 
 
 def _forget(removal: Removal) -> Removal:
-    return replace(removal, fate=Disposition.FORGET, reason="its task has `destroy: false`")
+    return replace(removal, disposition=Disposition.FORGET, reason="its task has `destroy: false`")

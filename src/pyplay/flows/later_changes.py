@@ -11,10 +11,10 @@ from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.flows.plain_run import has_ledger
 from pyplay.history.queries import known_runs, later_changes
 from pyplay.history.sharing import synchronize
 from pyplay.ledger.documents import RUN
-from pyplay.planning.plain_run import has_ledger
 from pyplay.planning.record.opening import open_ledger
 from pyplay.resume.rehearsal import Findings
 from pyplay.source.state import state_directory

@@ -7,11 +7,11 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError
+from pyplay.flows.later_changes import risks_of_later_runs
+from pyplay.flows.loading import load
+from pyplay.flows.plain_run import handlers_of_applies, run_loaded
 from pyplay.planning.file.overrides import absolute, request_of
-from pyplay.planning.later_changes import risks_of_later_runs
-from pyplay.planning.loading import load
 from pyplay.planning.modes import plain_mode
-from pyplay.planning.plain_run import handlers_of_applies, run_loaded
 from pyplay.resume import checkpoint_files, routes
 from pyplay.resume.checkpoint import open_file
 from pyplay.resume.configuration import restore

@@ -12,8 +12,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay import VERSION
+from pyplay.flows.loading import load
 from pyplay.planning.file.overrides import request_of
-from pyplay.planning.loading import load
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import PlanText, summary
 from pyplay.run.opening import open_project, open_quietly

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.planning.loading import load
+from pyplay.flows.loading import load
 from pyplay.planning.modes import guard_mode, plain_mode
 from pyplay.resume.tracking import tracked
 from pyplay.run.opening import open_project
@@ -49,7 +49,7 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
     mode = mode_of(project)
     if mode is plain_mode:
         return run_playbooks(project, console, playbooks, zygote, mode=mode, needs_addresses=False, tracking=tracking)
-    from pyplay.planning.unrecorded import warning_of_unrecorded  # noqa: PLC0415  # only beside a ledger
+    from pyplay.flows.unrecorded import warning_of_unrecorded  # noqa: PLC0415  # only beside a ledger
 
     observing = partial(warning_of_unrecorded, project)
     return run_playbooks(project, console, playbooks, zygote, mode=mode, observing=observing, tracking=tracking)
