@@ -81,7 +81,7 @@ def uses() -> Iterator[Use]:
 
 def uses_in(path: Path) -> Iterator[Use]:
     source = path.read_text()
-    if not re.search(r"\bre\.|late_pattern", source):  # some files, such as the cluster's app, cannot just be imported
+    if not re.search(r"\bre\.", source):  # some files, such as the cluster's app, cannot just be imported
         return
     known = LOCALS | vars(importlib.import_module(".".join(("pyplay", *path.relative_to(ROOT).with_suffix("").parts))))
     for node in ast.walk(ast.parse(source)):
@@ -90,7 +90,7 @@ def uses_in(path: Path) -> Iterator[Use]:
             isinstance(function, ast.Attribute) and isinstance(function.value, ast.Name) and function.value.id == "re"
         )
         name = function.attr if is_re else getattr(function, "id", "")
-        if not isinstance(node, ast.Call) or not (name == "late_pattern" or (is_re and name in ("compile", *METHODS))):
+        if not isinstance(node, ast.Call) or not (is_re and name in ("compile", *METHODS)):
             continue
         place = f"{path.relative_to(ROOT)}:{node.lineno}"
         pattern, *flags = [evaluated(argument, known) for argument in node.args if not (is_re and name == "sub")] or [

@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+import re
 import shlex
 import sys
 from contextlib import suppress
@@ -26,7 +27,6 @@ from pyplay.shipping.search import builtin_directory
 from pyplay.source import inputs
 from pyplay.source.text import Trusted
 from pyplay.startup.dataclass import replace
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating.own_variables import read_option
 from pyplay.variables.trust import resolve_tracking_data
 
@@ -42,7 +42,7 @@ TRAITS = {"collection": "ansible.posix", "writes_here": True, "touches": {"write
 _SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
 _DAEMON = "rsync://"
-_ENVIRONMENT_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
+_ENVIRONMENT_VARIABLE = re.compile(r"\$\{?([A-Za-z0-9_]+)")
 
 
 async def run(call: ActionCall) -> Result:

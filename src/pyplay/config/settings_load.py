@@ -7,6 +7,7 @@ environment variable (`ANSIBLE_FORKS`), or a section and key (`[defaults] forks`
 from __future__ import annotations
 
 import os
+import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +21,6 @@ from pyplay.source.booleans import read_boolean
 from pyplay.source.decoding import INI_COMMENT, decode, decode_utf8
 from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -28,10 +28,10 @@ if TYPE_CHECKING:
     from pyplay.config.setting import Setting
 
 OWN_SECTION = "pyplay"
-_MACRO = late_pattern(r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}")
-_VERSION = late_pattern(r"\d{1,4}\.\d{1,4}\.\d{1,4}")
-_DELIMITER = late_pattern(r"[=:]")
-_VARIABLE = late_pattern(r"\$(?:\{(\w+)\}|(\w+))")
+_MACRO = re.compile(r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}")
+_VERSION = re.compile(r"\d{1,4}\.\d{1,4}\.\d{1,4}")
+_DELIMITER = re.compile(r"[=:]")
+_VARIABLE = re.compile(r"\$(?:\{(\w+)\}|(\w+))")
 
 
 class InvalidValueError(ValueError):

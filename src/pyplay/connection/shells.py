@@ -10,7 +10,6 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.connection.base import DEFAULT_SHELL
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -21,8 +20,8 @@ _ESCAPES = {
     "csh": str.maketrans({"'": "'\\''", "!": "'\\!'", "\n": "\\\n"}),
     "fish": str.maketrans({"'": "\\'", "\\": "\\\\"}),
 }
-_PLAIN_WORDS = late_pattern(r" *[\w./+@:,-]+(?: +[\w./+@:,=-]+)* *")
-_WORD = late_pattern(r"""(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+""")
+_PLAIN_WORDS = re.compile(r" *[\w./+@:,-]+(?: +[\w./+@:,=-]+)* *")
+_WORD = re.compile(r"""(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+""")
 
 
 def shell_family(name: str) -> str:

@@ -21,10 +21,6 @@ from pyplay.source.decoding import decode, to_utf8
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.fork_safety import cached_property
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.content.requires"):
-    from pyplay.content import requires
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -106,9 +102,11 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not inputs.is_file(path):
             return None
-        requirement = requires.read_requirement(decode(inputs.read_bytes(path), path))
+        from pyplay.content.requires import is_satisfied, read_requirement  # noqa: PLC0415
+
+        requirement = read_requirement(decode(inputs.read_bytes(path), path))
         try:
-            if requires.is_satisfied(requirement, version):
+            if is_satisfied(requirement, version):
                 return None
             text = f"it requires ansible-core {requirement}"
         except ValueError as error:

@@ -9,10 +9,9 @@ from __future__ import annotations
 import re
 
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-from pyplay.startup.patterns import late_pattern
 
-_MINIMUM = late_pattern(r">=\s*(\d+(?:\.\d+){0,2})")
-_LINE = late_pattern(r"""^requires_ansible\s*:\s*(?:"([^"]*)"|'([^']*)'|([^#\n]*?))\s*(?:#.*)?$""", re.MULTILINE)
+_MINIMUM = re.compile(r">=\s*(\d+(?:\.\d+){0,2})")
+_LINE = re.compile(r"""^requires_ansible\s*:\s*(?:"([^"]*)"|'([^']*)'|([^#\n]*?))\s*(?:#.*)?$""", re.MULTILINE)
 
 
 def read_requirement(runtime: str) -> str:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
-
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -18,7 +17,7 @@ HINT = "_ansible_hint"
 REPORTED_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
 """Error codes whose fix is the same for every host and value. The fix is shown as a hint, not in each message."""
 
-_PERMISSION_ERROR = late_pattern(
+_PERMISSION_ERROR = re.compile(
     r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
     r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
 )

@@ -25,13 +25,8 @@ from pyplay.source.read_log import forget, logged
 from pyplay.source.reads import is_credential
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.startup.late_modules import late_modules
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
-
-with late_modules("pyplay.engine.argspec", "pyplay.engine.interactive.prompts"):
-    from pyplay.engine import argspec
-    from pyplay.engine.interactive import prompts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -141,7 +136,9 @@ class PlayRun:
         renderer.number(play.max_fail_percentage, "max_fail_percentage")  # fail on a bad value before any task runs
         check = None
         if play.validate_argspec is not None:
-            check = argspec.argspec_task(play, renderer, context.loader, context.read_file)
+            from pyplay.engine.argspec import argspec_task  # noqa: PLC0415
+
+            check = argspec_task(play, renderer, context.loader, context.read_file)
         present = set(matched)  # the order of a resumed run may name hosts that are gone
         for places in batches(in_order, serial, play.origin):
             if not (batch_hosts := [host for host in places if host in present]):
@@ -204,6 +201,8 @@ class PlayRun:
             name = str(prompt["name"])
             if name not in self.context.options.extra_vars:
                 self.context.reporter.prompted(prompt)
+                from pyplay.engine.interactive import prompts  # noqa: PLC0415
+
                 ask = partial(prompts.ask, prompt, self.context.terminal, renderer, self.context.encrypt)
                 kind = inputs.PASSWORD if is_credential(name) else "prompt"
                 ask = partial(inputs.answer, (kind, self.play.address, name), ask)

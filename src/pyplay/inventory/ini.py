@@ -17,13 +17,12 @@ from pyplay.inventory.values import WordSplitError, parse_value, split_words
 from pyplay.source.combining import add_vars
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.startup.dataclass import replace
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-_SECTION = late_pattern(r"\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?\Z")
-_GROUP_NAME = late_pattern(r"([^:\]\s#]+)\s*(?:#.*)?\Z")
+_SECTION = re.compile(r"\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?\Z")
+_GROUP_NAME = re.compile(r"([^:\]\s#]+)\s*(?:#.*)?\Z")
 _BARE = re.compile(r"[A-Za-z0-9_.\n-]*\n|(?:[ \t]*+[A-Za-z0-9_.-]++[ \t\r]*+\n)+")
 """Matches consecutive lines that hold only a host name, as most of a large inventory does.
 

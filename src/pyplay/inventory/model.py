@@ -6,6 +6,7 @@ controller sends the inventory to the workers. It also means that one host or gr
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +21,6 @@ from pyplay.source import inputs
 from pyplay.source.combining import add_vars
 from pyplay.source.shapes import Variables
 from pyplay.source.text import SourceMap, Trusted
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 LOCALHOST_NAMES = ("localhost", "127.0.0.1", "::1")
 """Names that stand for the controller when the inventory has no such host."""
 
-INVALID_IN_GROUP_NAMES = late_pattern(r"^[\d\W]|\W")
+INVALID_IN_GROUP_NAMES = re.compile(r"^[\d\W]|\W")
 """The characters that make a group's name unusable as a variable name."""
 
 

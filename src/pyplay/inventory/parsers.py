@@ -19,10 +19,6 @@ from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap, origin_of_key
 from pyplay.source.yaml import load_text, read_text
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.inventory.ini", "pyplay.inventory.tree", "pyplay.inventory.trust"):
-    from pyplay.inventory import ini, tree, trust  # most runs need only one of these
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -139,7 +135,9 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
             "a file with a 'plugin' key is a plugin configuration, not an inventory",
             origin_of_key(data, "plugin", source),
         )
-    return tree.parse_tree(data, source, context.on_warning, merging=context.inventory.merging)
+    from pyplay.inventory.tree import parse_tree  # noqa: PLC0415
+
+    return parse_tree(data, source, context.on_warning, merging=context.inventory.merging)
 
 
 def _is_file(source: str, _context: ParseContext) -> bool:
@@ -154,7 +152,9 @@ def _parse_ini(source: str, context: ParseContext) -> Fragment:
     for stray in islice(stray_bytes(text, source, comment=r"^\s*;|#"), 1):
         message = "this line is not UTF-8 text; its bytes are used as they are"
         context.on_warning(replace(stray, message=message, severity=Severity.WARNING))
-    return ini.parse_ini(text, source, earlier=context.inventory.groups, merging=context.inventory.merging)
+    from pyplay.inventory.ini import parse_ini  # noqa: PLC0415
+
+    return parse_ini(text, source, earlier=context.inventory.groups, merging=context.inventory.merging)
 
 
 def _is_toml(source: str, _context: ParseContext) -> bool:
@@ -172,8 +172,11 @@ def _parse_toml(source: str, context: ParseContext) -> Fragment:
         raise _error(f"invalid TOML: {error}", Origin(source)) from error
     if "plugin" in data:
         raise _error("a file with a 'plugin' key is a plugin configuration, not an inventory", Origin(source))
-    return tree.parse_tree(
-        trust.trusted(data, Origin(source), context.vault),
+    from pyplay.inventory.tree import parse_tree  # noqa: PLC0415
+    from pyplay.inventory.trust import trusted  # noqa: PLC0415
+
+    return parse_tree(
+        trusted(data, Origin(source), context.vault),
         source,
         context.on_warning,
         lists=True,

@@ -16,7 +16,6 @@ from pyplay.source import inputs, read_log
 from pyplay.source.decoding import decode_utf8
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
@@ -26,9 +25,9 @@ if TYPE_CHECKING:
 
     OnWarning = Callable[[Diagnostic], None]
 
-_SEPARATING_COMMA = late_pattern(r",(?![0-9]*\})")  # not the comma in a regex quantifier such as {1,2}
-_PARTS = late_pattern(r"(?:[^\s:\[\]]|\[[^\]]*\])+")
-_SUBSCRIPT = late_pattern(r"(.+)\[(?:(-?\d{1,18})|(\d{1,18})([:-])(\d{0,18}))\]\Z")
+_SEPARATING_COMMA = re.compile(r",(?![0-9]*\})")  # not the comma in a regex quantifier such as {1,2}
+_PARTS = re.compile(r"(?:[^\s:\[\]]|\[[^\]]*\])+")
+_SUBSCRIPT = re.compile(r"(.+)\[(?:(-?\d{1,18})|(\d{1,18})([:-])(\d{0,18}))\]\Z")
 _WILDCARDS = frozenset("?*[")
 
 

@@ -5,12 +5,12 @@ Source: Ansible user guide, "Adding ranges of hosts" and "Non-standard SSH ports
 
 from __future__ import annotations
 
+import re
 from contextlib import suppress
 from math import prod
 from typing import TYPE_CHECKING
 
 from pyplay.source import limits
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -20,11 +20,11 @@ MAX_NAMES = 100_000
 
 _MAX_DIGITS = 18
 _LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"  # avoids importing `string`
-_RANGE = late_pattern(r"\[([^\[\]]*)\]")
-_NUMERIC_END = late_pattern(r":\d+\]")
-_LINE_WITH_RANGE = late_pattern(r"""(?m)^[ \t"']*+([\w.-]*+\[\w*+:[\w.:\[\]-]++)""")
-_BRACKETED = late_pattern(r"\[([^\[\]]+)\](?::(\d{1,18}))?\Z")
-_WITH_PORT = late_pattern(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d{1,18})\Z")
+_RANGE = re.compile(r"\[([^\[\]]*)\]")
+_NUMERIC_END = re.compile(r":\d+\]")
+_LINE_WITH_RANGE = re.compile(r"""(?m)^[ \t"']*+([\w.-]*+\[\w*+:[\w.:\[\]-]++)""")
+_BRACKETED = re.compile(r"\[([^\[\]]+)\](?::(\d{1,18}))?\Z")
+_WITH_PORT = re.compile(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d{1,18})\Z")
 
 
 class HostRangeError(ValueError):

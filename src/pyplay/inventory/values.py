@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.source.decoding import NO_BREAK_SPACES
 from pyplay.source.shapes import as_mapping
 from pyplay.source.text import SourceList, SourceMap, Trusted
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -24,16 +23,16 @@ if TYPE_CHECKING:
 
 # A no-break space separates words before `key=`. Elsewhere inside a word it is text, as it is for ansible-core.
 _INNER_SPACE = rf"(?<=\S)[{NO_BREAK_SPACES}]++(?![\s\#]|\Z|\w+=)"
-_WORD = late_pattern(
+_WORD = re.compile(
     rf"""\s*+(?:((?:[^\s"'\\\#]++|"(?:[^"\\]|\\.)*+"|'[^']*+'|\\.|{_INNER_SPACE})++)|(\#)|(\S))""", re.DOTALL
 )
-_QUOTING = late_pattern(r"""["'\\\#]""")
-_QUOTED = late_pattern(r""""((?:[^"\\]|\\.)*+)"|'([^']*+)'|\\(.)""", re.DOTALL)
-_ESCAPED = late_pattern(r'\\(["\\])')
-_INTEGER = late_pattern(r"-?(?:0|[1-9][0-9]*)\Z")
+_QUOTING = re.compile(r"""["'\\\#]""")
+_QUOTED = re.compile(r""""((?:[^"\\]|\\.)*+)"|'([^']*+)'|\\(.)""", re.DOTALL)
+_ESCAPED = re.compile(r'\\(["\\])')
+_INTEGER = re.compile(r"-?(?:0|[1-9][0-9]*)\Z")
 # Matches values that need no literal parsing: dotted numbers such as IP addresses, and most text that starts with a
 # letter. Such text can be a Python literal only if it has a quote, parenthesis or comment, or is in `_CONSTANTS`.
-_PLAIN_TEXT = late_pattern(r"""[A-Za-z_/][^'"(\#\\\n]*+\Z|[0-9]+(?:\.[0-9]+){2,}\Z""")
+_PLAIN_TEXT = re.compile(r"""[A-Za-z_/][^'"(\#\\\n]*+\Z|[0-9]+(?:\.[0-9]+){2,}\Z""")
 _CONSTANTS = {"True": True, "False": False, "None": None}
 _NOT_LITERAL: Any = object()
 

@@ -13,10 +13,6 @@ from pyplay.ledger.documents import INTENT, PROJECTS, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Transaction
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.ledger.intents"):  # not needed by a project that already uses its stack
-    from pyplay.ledger import intents
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -40,7 +36,9 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
     projects: Sequence[str] = ledger.document(PROJECTS, stack).body or ()
     if not projects or has_resources(ledger, stack):
         return projects
-    planned = (intent.entry for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
+    from pyplay.ledger.intents import read  # noqa: PLC0415
+
+    planned = (intent.entry for document in ledger.documents(INTENT) for intent in read(ledger, document))
     return projects if any(entry.claims[0].stack == stack for entry in planned) else ()
 
 

@@ -15,14 +15,14 @@ assigns them. An address is a path of steps, and never contains line numbers:
 from __future__ import annotations
 
 import os
+import re
 from typing import Any, cast
 
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
-from pyplay.startup.patterns import late_pattern
 
 SEPARATOR = " > "
-_INCLUDE_ITEM_KEY = late_pattern(r"\[[^\]]*\](#\d+)?(?= > )")
+_INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
 
 
 class AddressScope:

@@ -19,10 +19,6 @@ from pyplay.source.shapes import is_list, is_map
 from pyplay.source.splitter import UnbalancedError, is_one_template, parse_kv, split_spans
 from pyplay.source.text import SourceMap, Trusted, origin_of
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.source.text_place"):
-    from pyplay.source import text_place
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -220,7 +216,9 @@ def check_options(workspace: Workspace, use: ActionUse, valid_names: tuple[str, 
     """Record an error for each unknown option of an include or import."""
     for name in use.args:
         if name not in valid_names and name not in (RAW, VARIABLE):
-            origin, length = text_place.name_place(name, use.args, use.origins)
+            from pyplay.source.text_place import name_place  # noqa: PLC0415
+
+            origin, length = name_place(name, use.args, use.origins)
             workspace.error(
                 "unknown-option", f"'{use.name}' has no option '{name}'", origin or use.origin,
                 length=length, hint=did_you_mean(name, valid_names) or "variables go under 'vars'",

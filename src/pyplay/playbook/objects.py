@@ -16,10 +16,6 @@ from pyplay.playbook.fields import describe, read_field
 from pyplay.playbook.workspace import is_template
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.source.diagnostic_text"):
-    from pyplay.source import diagnostic_text
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
@@ -172,7 +168,9 @@ def _item_hint(item: Any) -> str:
 def _list_hint(value: Any) -> str:
     """Suggest a fix for a mapping that should be a list: add the leading dash, or the space after it."""
     origin = origin_of(value)
-    line = (diagnostic_text.source_line(origin) or "").strip() if origin and is_map(value) and len(value) == 1 else ""
+    from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
+
+    line = (source_line(origin) or "").strip() if origin and is_map(value) and len(value) == 1 else ""
     return f"write: - {line.removeprefix('-')}" if line else "start each item with '- '"
 
 

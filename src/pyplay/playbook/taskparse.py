@@ -18,10 +18,6 @@ from pyplay.playbook.workspace import is_template
 from pyplay.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.playbook.old_include"):
-    from pyplay.playbook import old_include
 
 if TYPE_CHECKING:
     from pyplay.playbook.context import Context
@@ -95,12 +91,11 @@ class TaskParser:
             return []
         if short in ("import_tasks", "import_role") and resolved.startswith(BUILTIN_PREFIX):
             return self.imports.expand(short, raw, use, values, context)
-        if (
-            short == "include"
-            and self.workspace.accepts_legacy_syntax
-            and (rewritten := old_include.rewrite(self.workspace, raw, use)) is not None
-        ):
-            return self._parse_task(rewritten, context)
+        if short == "include" and self.workspace.accepts_legacy_syntax:
+            from pyplay.playbook.old_include import rewrite  # noqa: PLC0415
+
+            if (rewritten := rewrite(self.workspace, raw, use)) is not None:
+                return self._parse_task(rewritten, context)
         if short in ("import_playbook", "include"):
             self._report_unsupported(use, short)
             return []

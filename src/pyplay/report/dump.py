@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import json
+import re
 from datetime import date, datetime, time
 from itertools import chain
 from json.encoder import encode_basestring
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.shapes import is_map
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
 _JSON_LITERALS: dict[Any, str] = {True: "true", False: "false", None: "null"}
-_UNSAFE = late_pattern("[\x80-\x9f\u2028\u2029\ud800-\udfff]")
+_UNSAFE = re.compile("[\x80-\x9f\u2028\u2029\ud800-\udfff]")
 _FLAT_TYPES = frozenset({str, bool, type(None)})
 _CONTAINERS: Any = (dict, list, tuple)
 _MAX_INDENTED_WEIGHT = 4_000_000

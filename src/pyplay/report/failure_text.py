@@ -10,7 +10,6 @@ from pyplay.report.failures import failure_reason
 from pyplay.report.shown import clean
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -24,8 +23,8 @@ _SHOWN_WITH_V = frozenset({
     "delta", "elapsed", "end", "finished", "results_file", "start", "started",
 })  # fmt: skip
 _MIN_QUOTED_LENGTH = 40  # shorter output may occur in the message by chance
-_SCRIPT_DIRECTORY = late_pattern(r"/pyplay-\w{10}/")
-_ADDRESS = late_pattern(r"\b\d{1,3}(?:\.\d{1,3}){3}\b")
+_SCRIPT_DIRECTORY = re.compile(r"/pyplay-\w{10}/")
+_ADDRESS = re.compile(r"\b\d{1,3}(?:\.\d{1,3}){3}\b")
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
+import re
+
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
-from pyplay.startup.patterns import late_pattern
 
-with late_modules("pyplay.source.diagnostic_text"):
-    from pyplay.source import diagnostic_text
-
-_BEFORE_PASSWORD = late_pattern(
+_BEFORE_PASSWORD = re.compile(
     r"(?i)(?:(?<!update_)(?:pass(?:word|wd|phrase)|(?<![a-z])pass|secret|token|(?:api|access|secret|private)_?key)"
     r"""["']?(?:=|: {0,80}+)|--password |://[^/:@\s]{0,200}+:(?=[^/@\s]{1,200}+@))"""
     r"""(?!["']?\{\{ ?[\w.]{1,200}+ ?\}\}|$)"""  # a variable's name is not secret
@@ -39,9 +36,9 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
     """
     if not origin:
         return ""
-    return diagnostic_text.render_text(without_password(Diagnostic("", "", origin)), show_source=not private).partition(
-        "\n"
-    )[2]
+    from pyplay.source.diagnostic_text import render_text  # noqa: PLC0415
+
+    return render_text(without_password(Diagnostic("", "", origin)), show_source=not private).partition("\n")[2]
 
 
 def without_password(diagnostic: Diagnostic) -> Diagnostic:
@@ -52,6 +49,8 @@ def without_password(diagnostic: Diagnostic) -> Diagnostic:
     """
     if diagnostic.origin is None or diagnostic.source is not None:
         return diagnostic
-    line = diagnostic_text.source_line(diagnostic.origin) or ""
+    from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
+
+    line = source_line(diagnostic.origin) or ""
     password = _BEFORE_PASSWORD.search(line)
     return replace(diagnostic, source=line[: password.end()] + MASK if password else line)

@@ -7,10 +7,6 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.deprecated import ONCE_PER_LOCATION, ONCE_PER_RUN
 from pyplay.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at, without_password
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.source.diagnostic_text"):
-    from pyplay.source import diagnostic_text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -25,9 +21,11 @@ _NO_LOG_NOTICE = "this task's warnings are hidden by no_log"
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
     """Format a warning: message, location, notes and help. `core_form` adds the prefix `[WARNING]: `."""
-    tag = f"[{diagnostic_text.CORE_TAGS.get(diagnostic.severity, diagnostic.severity.upper())}]"
+    from pyplay.source.diagnostic_text import CORE_TAGS, render_text  # noqa: PLC0415
+
+    tag = f"[{CORE_TAGS.get(diagnostic.severity, diagnostic.severity.upper())}]"
     head = tag if core_form else f"{diagnostic.severity}[{diagnostic.code}]"
-    below = diagnostic_text.render_text(without_password(diagnostic)).split("\n")[diagnostic.message.count("\n") + 1 :]
+    below = render_text(without_password(diagnostic)).split("\n")[diagnostic.message.count("\n") + 1 :]
     return "\n".join([f"{head}: {diagnostic.message}", *below])
 
 

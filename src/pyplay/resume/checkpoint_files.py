@@ -10,19 +10,19 @@ see that it is obsolete.
 from __future__ import annotations
 
 import os
+import re
 import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.state import state_directory
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 KEPT_DAYS = 7
-_NAME = late_pattern(r"[0-9a-f-]+(\.[0-9a-f]{16}){2}")
+_NAME = re.compile(r"[0-9a-f-]+(\.[0-9a-f]{16}){2}")
 
 
 def directory() -> str:

@@ -7,18 +7,17 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-STATEMENT = late_pattern(
+STATEMENT = re.compile(
     r"^(?P<indent>[ \t]*)(?:from[ ]+(?P<base>[.\w]+)[ ]+import[ ]+(?P<members>\([^)]*\)|[^\n]*)"
     r"|import[ ]+(?P<names>[\w.]+(?:[ ]+as[ ]+\w+)?(?:,[ ]*[\w.]+(?:[ ]+as[ ]+\w+)?)*)[ ]*(?:\#[^\n]*)?$)",
     re.MULTILINE,
 )
-TRIPLE_QUOTED = late_pattern(r'"""[^"]*(?:"{1,2}[^"]+)*"""')
-TOP_LEVEL_STATEMENT = late_pattern(r"^(?:async[ ]+def|[\w@]+)", re.MULTILINE)
+TRIPLE_QUOTED = re.compile(r'"""[^"]*(?:"{1,2}[^"]+)*"""')
+TOP_LEVEL_STATEMENT = re.compile(r"^(?:async[ ]+def|[\w@]+)", re.MULTILINE)
 DEFINITIONS = frozenset({"def", "async def", "class", "@"})
 
 

@@ -6,7 +6,6 @@ import re
 from typing import TYPE_CHECKING, Any, Literal, cast
 
 from pyplay.source.decoding import to_utf8
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     import ast
@@ -18,7 +17,7 @@ PYPLAY_UTILS = "pyplay.remote.module_utils"
 ANSIBLE_UTILS = "ansible.module_utils"
 JSON_ARGS = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 LITERAL = re.compile(r"^OPTIONS = \{(?:.*?^\}|\}$)", re.MULTILINE | re.DOTALL)
-PYTHON = late_pattern(r"(?:platform-)?python[0-9.]*")
+PYTHON = re.compile(r"(?:platform-)?python[0-9.]*")
 
 
 def runnable(source: bytes) -> bytes:

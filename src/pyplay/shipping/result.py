@@ -7,12 +7,12 @@ linear time, and `sanitizer` cleans up the result.
 from __future__ import annotations
 
 import json
+import re
 from itertools import islice
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.shipping.sanitizer import sanitize
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from pyplay.source.shapes import Result
@@ -28,7 +28,7 @@ MAX_VALUES = 5_000_000
 
 Each value takes about 70 bytes of memory, and several processes hold a copy.
 """
-_JSON_VALUE = late_pattern(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
+_JSON_VALUE = re.compile(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
 _LINE_ENDS = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
 
 

@@ -6,10 +6,10 @@ With `a; reboot`, it could add to a command that a playbook runs on the controll
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from pyplay.source.shapes import is_map
-from pyplay.startup.patterns import late_pattern
 
 CHECKED = "_pyplay_checked_facts"
 """The key that marks a host's cached facts as already checked, so that they are not checked again when loaded.
@@ -30,7 +30,7 @@ _NUMBER_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name 
     "processor_vcpus", "swapfree_mb", "swaptotal_mb",
 ))  # fmt: skip
 """The standard facts that playbooks multiply. A long text would be repeated: `ansible_memtotal_mb * 1024 * 1024`."""
-_NUMBER = late_pattern(r"[\w.]{0,20}")
+_NUMBER = re.compile(r"[\w.]{0,20}")
 
 _ADDRESS_KEYS = ("address", "alias", "broadcast", "gateway", "interface", "macaddress", "netmask", "network", "prefix")
 _NAME_KEYS = {prefix + name: keys for prefix in ("", "ansible_") for name, keys in (
@@ -44,7 +44,7 @@ _NAME_KEYS = {prefix + name: keys for prefix in ("", "ansible_") for name, keys 
 )}  # fmt: skip
 """The standard facts that are mappings, and their keys that playbooks use in file names and commands."""
 
-_VARS_DIRECTORY = late_pattern(r"(?i)(?:host|group).vars")
+_VARS_DIRECTORY = re.compile(r"(?i)(?:host|group).vars")
 _HOST_NAME_ENDINGS = ("domain", "fqdn", "hostname", "machine_id", "nodename")
 _NEVER_EMPTY = (
     *("architecture", "distribution", "fqdn", "hostname", "kernel", "machine", "nodename", "os_family"),
@@ -52,14 +52,14 @@ _NEVER_EMPTY = (
 )
 """Real systems always have these. An empty one would turn `{{ ansible_hostname }}/etc` into `/etc`."""
 _MAX_LENGTH = 255
-_NAME = late_pattern(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
+_NAME = re.compile(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
 """The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup.
 
 There is no comma, because `first_found` and other lists would make several names of one.
 """
-_IPV6_ADDRESS = late_pattern(r"[0-9a-fA-F:]{0,37}::|::[0-9a-fA-F][0-9a-fA-F:]{0,36}")  # with a colon at one end
-_HOST_NAME = late_pattern(r"[\w.:+@()-]*")
-_WORD_WITH_SLASH = late_pattern(
+_IPV6_ADDRESS = re.compile(r"[0-9a-fA-F:]{0,37}::|::[0-9a-fA-F][0-9a-fA-F:]{0,36}")  # with a colon at one end
+_HOST_NAME = re.compile(r"[\w.:+@()-]*")
+_WORD_WITH_SLASH = re.compile(
     r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
 )
 """The words with a slash that real systems report. Any other could name a file such as `host_vars/db1`."""

@@ -17,6 +17,7 @@ not implement, so that a host cannot set their options either.
 from __future__ import annotations
 
 import enum
+import re
 from datetime import date
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
@@ -25,7 +26,6 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.source.text import MarkedText, SourceList, SourceMap
 from pyplay.source.vault import VaultText
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
@@ -193,7 +193,7 @@ _HARMLESS_OPTIONS = frozenset((
 ))  # fmt: skip
 """Plugin options that cannot select a program or a file. Playbooks may therefore set them from data."""
 
-_HOST_KEY_FACT = late_pattern(r"ansible_ssh_host_key_\w+")
+_HOST_KEY_FACT = re.compile(r"ansible_ssh_host_key_\w+")
 """Facts whose names look like plugin options: the sshd host keys that `setup` reports."""
 
 NAME_CACHE_SIZE = 4096

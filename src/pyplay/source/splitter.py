@@ -12,16 +12,15 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
 from pyplay.source.text import SourceMap, Trusted, may_be_evaluated, origin_of
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
 _CLOSERS = {"{{": "}}", "{%": "%}", "{#": "#}"}
-_SPECIAL = late_pattern(r"[{'\"\\]")
-_WORD = late_pattern(r"[^ \n]+")
-_KEY_VALUE = late_pattern(r"(.+?)(?<!\\)=(.*)", re.DOTALL)
-_ESCAPE = late_pattern(r"\\(?:U[0-9A-Fa-f]{8}|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2}|N\{[^}]+\}|[\\'\"abfnrtv])")
+_SPECIAL = re.compile(r"[{'\"\\]")
+_WORD = re.compile(r"[^ \n]+")
+_KEY_VALUE = re.compile(r"(.+?)(?<!\\)=(.*)", re.DOTALL)
+_ESCAPE = re.compile(r"\\(?:U[0-9A-Fa-f]{8}|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2}|N\{[^}]+\}|[\\'\"abfnrtv])")
 
 
 class UnbalancedError(ValueError):

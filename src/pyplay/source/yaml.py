@@ -24,10 +24,6 @@ from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain, as_secret, is_vault_text, vault_text_of
 from pyplay.source.yaml_size import AliasMeter, check_value_count
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.source.yaml_errors"):
-    from pyplay.source import yaml_errors
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -190,12 +186,14 @@ class _Builder:
                     return [self._from_json(json.loads(self.text), 1)]
                 except (ValueError, RecursionError):
                     pass  # not JSON either, so report the YAML error
-            diagnostic = yaml_errors.explain(
-                error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret
-            )
+            from pyplay.source.yaml_errors import explain  # noqa: PLC0415
+
+            diagnostic = explain(error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret)
             raise PlaybookError([diagnostic]) from error
         except RecursionError as error:
-            message, hint = "the YAML is nested too deeply", yaml_errors.DEPTH_HINT
+            from pyplay.source.yaml_errors import DEPTH_HINT  # noqa: PLC0415
+
+            message, hint = "the YAML is nested too deeply", DEPTH_HINT
             raise PlaybookError.of(limits.TOO_DEEP, message, self._current_origin(), help=hint) from error
 
     def _current_origin(self) -> Origin:
@@ -448,12 +446,14 @@ class _Builder:
         """Return the error for a list or mapping that is used as a key. The usual cause is an unquoted `{{ … }}`."""
         flow = getattr(event, "flow_style", False)
         key_start: Any = key.start_mark
+        from pyplay.source.yaml_errors import unquoted_template  # noqa: PLC0415
+
         if flow and type(key) is yaml.MappingStartEvent and key_start.index == event.start_mark.index + 1:
-            return PlaybookError([yaml_errors.unquoted_template(self._origin(event), self.text, self.first_line)])
+            return PlaybookError([unquoted_template(self._origin(event), self.text, self.first_line)])
         origin = self._origin(key)
         source = self.text.split("\n")[origin.line - self.first_line]
         if source[origin.column - 1 :].startswith("{{"):
-            return PlaybookError([yaml_errors.unquoted_template(origin, self.text, self.first_line)])
+            return PlaybookError([unquoted_template(origin, self.text, self.first_line)])
         return self._error("unusable-key", "a list or mapping cannot be a key", key)
 
     def _report_duplicate(self, key: Any, event: Any, first: Origin) -> None:

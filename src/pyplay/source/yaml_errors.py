@@ -16,7 +16,6 @@ import yaml
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.source.yaml_fixes import Edit, Typo, find_edit, requote
 from pyplay.startup.dataclass import replace
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -25,10 +24,10 @@ if TYPE_CHECKING:
 
 DEPTH_HINT = "no value of max_nesting allows this depth; move nested parts into separate variables or files"
 _CLOSING = {"[": "]", "{": "}"}
-_TEMPLATE_VALUE = late_pattern(r"(?:^\s*(?:-\s+)*|:\s+|-\s+)(\{\{.*)$")
-_QUOTED_START = late_pattern(r"""(?:^\s*-\s+|:\s+)((["']).*)$""")
-_NO_SPACE = late_pattern(r"^\s*(?:-\s+)?([A-Za-z_][\w.]*):(?=\S)(?!//)")
-_KEY = late_pattern(r"^(\s*)(- +)?[\w.'\"-]+\s*:(?:\s|$)")
+_TEMPLATE_VALUE = re.compile(r"(?:^\s*(?:-\s+)*|:\s+|-\s+)(\{\{.*)$")
+_QUOTED_START = re.compile(r"""(?:^\s*-\s+|:\s+)((["']).*)$""")
+_NO_SPACE = re.compile(r"^\s*(?:-\s+)?([A-Za-z_][\w.]*):(?=\S)(?!//)")
+_KEY = re.compile(r"^(\s*)(- +)?[\w.'\"-]+\s*:(?:\s|$)")
 
 
 def explain(

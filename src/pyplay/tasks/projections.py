@@ -13,6 +13,7 @@ Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
@@ -21,7 +22,6 @@ from pyplay.contract.values import explain
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, origin_of
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 TASK = "_task"
-_TASK_WORD = late_pattern(r"\b_task\b")
+_TASK_WORD = re.compile(r"\b_task\b")
 
 
 def reads_own_result(task: Task) -> bool:

@@ -31,23 +31,11 @@ from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
 from pyplay.source.shapes import is_map
 from pyplay.source.text import may_be_evaluated, origin_of
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.call_secrets import learn_from_arguments, learn_from_result, learn_url_logins
 from pyplay.tasks.hosts import option_sources
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
 from pyplay.tasks.keywords import environment_of
-
-with late_modules(
-    "pyplay.connection.shells",
-    "pyplay.tasks.activity",
-    "pyplay.tasks.hosts.connection_options",
-    "pyplay.tasks.live_output",
-    "pyplay.tasks.raw_commands",
-):
-    from pyplay.connection import shells
-    from pyplay.tasks import activity, live_output, raw_commands
-    from pyplay.tasks.hosts import connection_options
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -66,6 +54,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
+    from pyplay.tasks.live_output import LiveOutput
     from pyplay.templating.templar import Templar
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
@@ -155,7 +144,9 @@ class TaskRemote:
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
         if live := self._live_output() if runs_command else None:
-            module = self._access.builder.with_parts(module, live_output.HOST_SIDE)
+            from pyplay.tasks.live_output import HOST_SIDE  # noqa: PLC0415
+
+            module = self._access.builder.with_parts(module, HOST_SIDE)
             args = {**args, "_ansible_live": True}
         self._check_lost()
         gate = self._request.gate
@@ -232,7 +223,7 @@ class TaskRemote:
         if is_map(facts := result["ansible_facts"]):
             self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
 
-    def _live_output(self) -> live_output.LiveOutput | None:
+    def _live_output(self) -> LiveOutput | None:
         """Return what shows the output of a command while it runs, or None if it is not shown. Raises NotAhead."""
         request = self._request
         if not self._context.options.live or request.private:
@@ -240,12 +231,16 @@ class TaskRemote:
         if traits_of(request.task.resolved_action).shown != "output":  # such as the commands of `reboot`
             return None
         refuse_ahead()  # the lines would appear before the result of an earlier item
-        return live_output.LiveOutput(request.owner, request.task.id, self._context.emit)
+        from pyplay.tasks.live_output import LiveOutput  # noqa: PLC0415
+
+        return LiveOutput(request.owner, request.task.id, self._context.emit)
 
     def _reporting_activity(self, status: CallStatus) -> AbstractContextManager[None]:
         if not self._context.options.reports_activity:
             return nullcontext()
-        return activity.reporting(status, self._request.owner, self._request.task.id, self._context.emit)
+        from pyplay.tasks.activity import reporting  # noqa: PLC0415
+
+        return reporting(status, self._request.owner, self._request.task.id, self._context.emit)
 
     @property
     def peer(self) -> Peer:
@@ -410,13 +405,17 @@ class TaskRemote:
         learn_url_logins(self._secrets, command)
         self._access.before_call()
         self._request.sent.append(CallStatus(CallState.SENT))
-        live, shell = self._live_output(), executable or raw_commands.named_shell(destination)
+        from pyplay.tasks.raw_commands import RawCommand, named_shell  # noqa: PLC0415
+
+        live, shell = self._live_output(), executable or named_shell(destination)
         environment = self._environment if with_environment else {}
         if destination.connection.plugin is not None:
-            argv = shells.with_arguments(shell or DEFAULT_SHELL, "-c", shells.exports(environment) + command)
+            from pyplay.connection.shells import exports, with_arguments  # noqa: PLC0415
+
+            argv = with_arguments(shell or DEFAULT_SHELL, "-c", exports(environment) + command)
             done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
             return self._raw_result(*done, destination)
-        raw = raw_commands.RawCommand(command, shell, environment, stdin, terminal and destination.start.use_tty)
+        raw = RawCommand(command, shell, environment, stdin, terminal and destination.start.use_tty)
         started = await raw.start(connection, destination)
         if isinstance(started, Completed):
             return self._raw_result(*started, destination)
@@ -498,7 +497,9 @@ class TaskRemote:
     def _option_reader(self) -> OptionReader:
         request, context = self._request, self._context
         there = context.variables.templar(request.target, request.play, request.task)
-        return connection_options.OptionReader(
+        from pyplay.tasks.hosts.connection_options import OptionReader  # noqa: PLC0415
+
+        return OptionReader(
             request.target,
             there.with_vars(request.overlay) if request.overlay else there,
             request.task,
@@ -582,7 +583,9 @@ def _open_files_limit(templar: Templar, default: int) -> int:
 
 def _add_hint(result: Result, destination: Destination) -> None:
     if destination.become is None:
-        add_become_hint(result, lambda: connection_options.login_user(destination.connection))
+        from pyplay.tasks.hosts.connection_options import login_user  # noqa: PLC0415
+
+        add_become_hint(result, lambda: login_user(destination.connection))
 
 
 def _for_json(value: Any) -> Any:

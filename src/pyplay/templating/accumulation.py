@@ -8,13 +8,13 @@ the new result shares the old members.
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, cast
 
 from jinja2 import TemplateSyntaxError, nodes
 
 from pyplay.source.text import Trusted
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating.lazy import RAW_MAP
 from pyplay.templating.marks import is_builtin_function
 
@@ -28,8 +28,8 @@ _START = (
     r"(?s)\s*\{\{\s*(?P<open>\(\s*)?(?P<name>\w+)"
     r"(?:\s*\|\s*(?P<default>default|d)\(\s*(?:\[\s*\]|\{\s*\})\s*(?:,\s*[Tt]rue\s*)?\))?(?(open)\s*\))\s*"
 )
-_SUM = late_pattern(_START + r"\+(?P<addition>.+)\}\}\n?")
-_COMBINATION = late_pattern(
+_SUM = re.compile(_START + r"\+(?P<addition>.+)\}\}\n?")
+_COMBINATION = re.compile(
     _START + r"\|\s*(?P<filter>(?:ansible\.builtin\.)?combine)\((?P<addition>.+?)"
     r"(?:,\s*recursive\s*=\s*(?P<recursive>[Tt]rue|[Ff]alse)\s*)?\)\s*\}\}\n?"
 )

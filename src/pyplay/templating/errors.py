@@ -16,15 +16,10 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.diagnostic_text import source_line
 from pyplay.source.vault import Secret
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating.compiler.codegen import parse_expression
 from pyplay.templating.compiler.named_calls import named_calls
 from pyplay.templating.scope import MISSING
 from pyplay.templating.undefined import Undefined, UndefinedUse
-
-with late_modules("pyplay.templating.template_fixes"):
-    from pyplay.templating import template_fixes
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -33,24 +28,24 @@ if TYPE_CHECKING:
     from pyplay.templating.compiler.calls import CallTable
     from pyplay.templating.rendering import Renderer
 
-_UNKNOWN_FUNCTION = late_pattern(r"[Nn]o (filter|test) named '([^']*)'")
+_UNKNOWN_FUNCTION = re.compile(r"[Nn]o (filter|test) named '([^']*)'")
 _FOREIGN_OPERATORS = (
-    (late_pattern(r"^'=' after|'end of (?:print statement|statement block)', got '='"), "'==' compares"),
-    (late_pattern(r"^unexpected char '&'"), "write 'and' instead of '&&'"),
-    (late_pattern(r"^unexpected char '!'"), "write 'not' instead of '!'"),
-    (late_pattern(r"got '\|'$"), "write 'or' instead of '||'"),
+    (re.compile(r"^'=' after|'end of (?:print statement|statement block)', got '='"), "'==' compares"),
+    (re.compile(r"^unexpected char '&'"), "write 'and' instead of '&&'"),
+    (re.compile(r"^unexpected char '!'"), "write 'not' instead of '!'"),
+    (re.compile(r"got '\|'$"), "write 'or' instead of '||'"),
 )
 """Operators from other languages: the parser message that each one causes, and the hint to show for it."""
 _UNFINISHED = (
-    (late_pattern(r"^unexpected '\}'$"), "close the template with '}}'"),
-    (late_pattern(r"end of template.*expected.*end of print"), "close the template with '}}'"),
-    (late_pattern(r"end of template.*expected.*end of statement block"), "close the statement with '%}'"),
-    (late_pattern(r"'end of template'|end of print statement'$"), "the expression is incomplete"),
-    (late_pattern(r"expected token ',', got|'end of print statement', got|after the end of the expression"),
+    (re.compile(r"^unexpected '\}'$"), "close the template with '}}'"),
+    (re.compile(r"end of template.*expected.*end of print"), "close the template with '}}'"),
+    (re.compile(r"end of template.*expected.*end of statement block"), "close the statement with '%}'"),
+    (re.compile(r"'end of template'|end of print statement'$"), "the expression is incomplete"),
+    (re.compile(r"expected token ',', got|'end of print statement', got|after the end of the expression"),
      "an operator, a comma or a quote is missing before this word"),
 )  # fmt: skip
 """Hints for incomplete templates that no single edit fixes."""
-_TOKEN = late_pattern(r"got '([^']+)'|unexpected(?: char)? '([^']+)'|^'([^']+)' after")
+_TOKEN = re.compile(r"got '([^']+)'|unexpected(?: char)? '([^']+)'|^'([^']+)' after")
 _MAX_SHOWN = 60
 
 
@@ -154,7 +149,9 @@ def _suggest_fix(text: str, origin: Origin | None, templar: Renderer) -> str:
         tables = {"filter": jinja.filters, "test": jinja.tests}
         return all(name in tables[kind] for kind, name, _ in named_calls(tree))
 
-    fixed = template_fixes.find_fix(text, is_valid)
+    from pyplay.templating.template_fixes import find_fix  # noqa: PLC0415
+
+    fixed = find_fix(text, is_valid)
     if not fixed or "\n" in text.strip("\n"):
         return ""
     line = (source_line(origin) or "").strip() if origin is not None else ""

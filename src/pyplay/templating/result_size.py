@@ -5,12 +5,12 @@ Integers that Python cannot print are refused too.
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import jinja2
 
 from pyplay.source import limits
-from pyplay.startup.patterns import late_pattern
 
 PIECE_SIZE = 16
 """The fewest characters that a piece of output counts as. Each takes memory until they are joined."""
@@ -18,7 +18,7 @@ PIECE_SIZE = 16
 MAX_INT_BITS = 14_000
 """The maximum size of an integer. Python refuses to convert one of more than 4,300 digits to text."""
 MAY_HOLD_INTEGERS = frozenset({int, list, dict})
-_ARITHMETIC = late_pattern(r"[*+]|[\w)\]] ?- ?[\w(-]|\b(?:int|sum|round|human_to_bytes)\b")
+_ARITHMETIC = re.compile(r"[*+]|[\w)\]] ?- ?[\w(-]|\b(?:int|sum|round|human_to_bytes)\b")
 
 
 class TooLargeError(jinja2.TemplateRuntimeError):

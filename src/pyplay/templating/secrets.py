@@ -12,8 +12,8 @@ work is linear and bounded throughout.
 from __future__ import annotations
 
 import datetime as dt
+import re
 import threading
-from importlib import import_module
 from itertools import islice
 from typing import TYPE_CHECKING, Any, cast
 
@@ -21,17 +21,10 @@ from pyplay.diagnostics.errors import TemplateError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.text import Trusted
 from pyplay.startup.fork_safety import cached_property
-from pyplay.startup.late_modules import late_modules
-from pyplay.startup.patterns import late_pattern
+from pyplay.templating.secrecy import exact, forms, index, short
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
-
-    from pyplay.templating.secrecy import exact, forms, index, short
-else:  # most runs have no secrets, and do not even load the package
-    _PARTS = [f"pyplay.templating.secrecy.{name}" for name in ("exact", "forms", "index", "short")]
-    with late_modules(*_PARTS):
-        exact, forms, index, short = map(import_module, _PARTS)
 
 MAX_DERIVED_PER_TEMPLATE = 20_000
 """How many values or lines one template may derive from secrets.
@@ -42,7 +35,7 @@ _CHARS_PER_LINE = 1000  # for the limit above, this many characters count as one
 _MAX_SEARCHED_CHARS = 1 << 28  # characters to scan when checking one result against its arguments
 _MAX_SHORT_PLACES = 1000  # in one result, that hold a short secret
 _MAX_DEPTH = 20  # how deeply containers are searched
-_PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
+_PAIR = re.compile(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
 
 
 class SecretWord(str):

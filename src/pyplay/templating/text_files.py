@@ -19,7 +19,6 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import inputs
 from pyplay.source.decoding import BOM, NOT_UTF8
 from pyplay.source.text import Trusted
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating import errors
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import concat, finish, text_of
@@ -44,7 +43,7 @@ OPTIONS = {
 }
 """The Jinja options that a template may set, and their types."""
 
-_ENTRY = late_pattern(r"""\s*([A-Za-z_]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^,]*?)\s*(?:,|$)""")
+_ENTRY = re.compile(r"""\s*([A-Za-z_]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^,]*?)\s*(?:,|$)""")
 _ESCAPES = {"\\n": "\n", "\\r": "\r", "\\t": "\t", "\\\\": "\\"}
 
 

@@ -26,7 +26,6 @@ from pyplay.content.collection_homes import home_hint
 from pyplay.diagnostics.errors import BecomeError, RunnerError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.dataclass import dataclass
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -37,7 +36,7 @@ END_PREFIX = "END-"  # `around` may print this, the marker and `:STATUS:` when t
 TAIL_BYTES = 4096
 MAX_STDERR_BYTES = 1 << 20
 MAX_SHOWN_CHARS = 300  # longer output is shortened in the middle for error messages
-_UNREADABLE = late_pattern(r"[^\x20-\x7e\t\n\u00a0-\ud7ff\ue000-\ufffc]+")
+_UNREADABLE = re.compile(r"[^\x20-\x7e\t\n\u00a0-\ud7ff\ue000-\ufffc]+")
 
 
 class BecomeMethod(Protocol):

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.connection.base import wrong_password
 from pyplay.connection.shells import with_arguments, words_of
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -25,7 +24,7 @@ PROMPT_WORDS = (
     "கடவுச்சொல்|సంకేతపదము|ಗುಪ್ತಪದ|അടയാളവാക്ക്|හස්පදය|ཆོག་ཡིག"
 )
 MAX_PROMPT_LENGTH = 80  # in characters; enough for the longest translation, any text after it, and the colon
-PROMPT = late_pattern(rf"(?:{PROMPT_WORDS})[^\n]{{0,40}}[:：]$", re.IGNORECASE)  # noqa: RUF001  # full width on purpose
+PROMPT = re.compile(rf"(?:{PROMPT_WORDS})[^\n]{{0,40}}[:：]$", re.IGNORECASE)  # noqa: RUF001  # full width on purpose
 FAILURE_MESSAGE = re.compile(
     rb"(?i)authentication fail|incorrect password|permission denied|sorry|authentication token|fehlgeschlagen|"
     rb"(?:^|\n)su: .*(?:\xc3\xa9chec|fallo|errore|\xe5\xa4\xb1\xe8\xb4\xa5)"

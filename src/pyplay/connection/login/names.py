@@ -6,11 +6,12 @@ returned.
 
 from __future__ import annotations
 
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.startup.patterns import late_pattern
+import re
 
-_UNSAFE_IN_ADDRESS = late_pattern(r"""\A-|\Assh://|\]:|[\s'`"$\\;&<>|(){},*?!\x00-\x1f\x7f]""")
-_UNSAFE_IN_USER = late_pattern(r"""(?:\A|\s)\\?[-*?\[]|\$(?!\Z|@\w)|\\\Z|[\n'`";&<>|(){}\x00-\x1f\x7f]""")
+from pyplay.diagnostics.errors import OptionsError
+
+_UNSAFE_IN_ADDRESS = re.compile(r"""\A-|\Assh://|\]:|[\s'`"$\\;&<>|(){},*?!\x00-\x1f\x7f]""")
+_UNSAFE_IN_USER = re.compile(r"""(?:\A|\s)\\?[-*?\[]|\$(?!\Z|@\w)|\\\Z|[\n'`";&<>|(){}\x00-\x1f\x7f]""")
 
 
 def check_login(host: str, address: str, user: str | None) -> None:

@@ -6,6 +6,7 @@ variables to the task), `r` (redo), `c` (continue), `q` (quit). Without a termin
 
 from __future__ import annotations
 
+import re
 from enum import Enum
 from typing import TYPE_CHECKING, Any
 
@@ -14,17 +15,15 @@ from pyplay.engine.interactive.stepper import QuitRun
 from pyplay.source.diagnostic_text import escape
 from pyplay.source.text import Trusted
 from pyplay.startup.dataclass import replace
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
-    import re
     from collections.abc import Callable
 
     from pyplay.contract.messages import TaskResult
     from pyplay.engine.batch import Batch
     from pyplay.playbook.model import Task
 
-_ASSIGN = late_pattern(r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)")
+_ASSIGN = re.compile(r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)")
 _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pdate_task), r(edo), c(ontinue), q(uit)"
 
 

@@ -11,10 +11,6 @@ from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.strategy.linear import Debug, Linear
 from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.engine.strategy.free", "pyplay.engine.strategy.graph"):
-    from pyplay.engine.strategy import free, graph
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -23,11 +19,29 @@ if TYPE_CHECKING:
     from pyplay.engine.strategy.base import BaseStrategy
 
 
+def _free(batch: Batch) -> BaseStrategy:
+    from pyplay.engine.strategy.free import Free  # noqa: PLC0415  # most plays are linear
+
+    return Free(batch)
+
+
+def _host_pinned(batch: Batch) -> BaseStrategy:
+    from pyplay.engine.strategy.free import HostPinned  # noqa: PLC0415  # most plays are linear
+
+    return HostPinned(batch)
+
+
+def _graph(batch: Batch) -> BaseStrategy:
+    from pyplay.engine.strategy.graph import Graph  # noqa: PLC0415  # most plays are linear
+
+    return Graph(batch)
+
+
 STRATEGIES: Mapping[str, Callable[[Batch], BaseStrategy]] = {
     "linear": Linear,
-    "free": lambda batch: free.Free(batch),  # noqa: PLW0108  # imported lazily
-    "host_pinned": lambda batch: free.HostPinned(batch),  # noqa: PLW0108  # imported lazily
-    "graph": lambda batch: graph.Graph(batch),  # noqa: PLW0108  # imported lazily
+    "free": _free,
+    "host_pinned": _host_pinned,
+    "graph": _graph,
     "debug": Debug,
 }
 """The strategies by name, either bare or as `ansible.builtin.X`."""

@@ -4,11 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskRun
-
-with late_modules("pyplay.planning.lifecycle.record_mode"):
-    from pyplay.planning.lifecycle import record_mode
 
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
@@ -21,5 +17,7 @@ class PlainMode(RunMode):
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
         """Return the run of `task` on `host`."""
         if task.lifecycle is not None:
-            return record_mode.RecordMode(None).task_run(context, task, host, gate)
+            from pyplay.planning.lifecycle.record_mode import RecordMode  # noqa: PLC0415
+
+            return RecordMode(None).task_run(context, task, host, gate)
         return TaskRun(context, task, host, gate)

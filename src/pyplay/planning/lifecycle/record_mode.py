@@ -19,19 +19,16 @@ from pyplay.planning.record.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RES
 from pyplay.planning.record.routes import machine_identity_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.lookahead.pipelines import CallPosition
 from pyplay.tasks.parts import PREFETCHED, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
-
-with late_modules("pyplay.planning.record.examine", "pyplay.planning.record.recording"):
-    from pyplay.planning.record import examine, recording
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Mapping, Sequence
 
     from pyplay.contract.messages import TaskResult
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.planning.record.recording import ItemRecorder
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.source.shapes import ModuleOptions, Result
@@ -87,7 +84,7 @@ class _NeedsRecording(Exception):  # noqa: N818  # a normal outcome, not an erro
 class _ReportingItem:
     """An item that gets a recorder, and so a step, only if it may have something new for the ledger."""
 
-    _recorder: recording.ItemRecorder | None = None
+    _recorder: ItemRecorder | None = None
     _identified_machine = ""
     _identifies: bool  # whether the current call asks the host for its machine id
     _may_repeat: bool  # whether the current call may be sent a second time
@@ -143,7 +140,9 @@ class _ReportingItem:
 
     def _take_report(self, call: RemoteCall, result: Result) -> None:
         """Remove the host's report from the `result` of a finished call, and record the call."""
-        recorder, finding = self._recorder_for(call), examine.finding_in(call.remote, call.name, call.args, result)
+        from pyplay.planning.record.examine import finding_in  # noqa: PLC0415
+
+        recorder, finding = self._recorder_for(call), finding_in(call.remote, call.name, call.args, result)
         recorder.note_machine(finding, call.remote.destination.connection)
         if finding.resources:
             recorder.record(call, finding)
@@ -161,20 +160,26 @@ class _ReportingItem:
         # Later tasks may already have run. If the call would now change something, or fails, the next run records it.
         again = self._item.context.remote(replace(call.remote.request, gate=NO_GATE, check_mode=True, diff=False))
         with suppress(HostUnreachable, RunnerError):
-            terms = examine.Terms(identify=True)
-            finding = await examine.examine(again, call.name, call.args, terms, blobs=call.options.get("blobs"))
+            from pyplay.planning.record.examine import Terms, examine  # noqa: PLC0415
+
+            terms = Terms(identify=True)
+            finding = await examine(again, call.name, call.args, terms, blobs=call.options.get("blobs"))
             if not any(map(finding.result.get, ("changed", "failed", "skipped"))):
                 self._recorder_for(call).record(call, finding)
 
-    def _recorder_for(self, call: RemoteCall) -> recording.ItemRecorder:
+    def _recorder_for(self, call: RemoteCall) -> ItemRecorder:
         if self._recorder is None:
-            self._recorder = recording.ItemRecorder(self._item, self._ledger_view, claimant=self._claimant)
+            from pyplay.planning.record.recording import ItemRecorder  # noqa: PLC0415
+
+            self._recorder = ItemRecorder(self._item, self._ledger_view, claimant=self._claimant)
             self._recorder.is_check_mode = call.remote.request.check_mode
         return self._recorder
 
 
 def _find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Awaitable[Mapping[int, object]]:
-    return examine.find_unchanged(remote, name, calls)  # only now is `examine` imported
+    from pyplay.planning.record.examine import find_unchanged  # noqa: PLC0415
+
+    return find_unchanged(remote, name, calls)
 
 
 class _RecordedCalls:

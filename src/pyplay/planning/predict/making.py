@@ -30,6 +30,7 @@ from pyplay.planning.record.pending_handlers import PendingNotifications, read_p
 from pyplay.planning.record.protection import check_tasks, refuse
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.pruning import check_options, with_removals
+from pyplay.planning.remove.replacements.requests import requested_keys, unmet_requests
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
 from pyplay.report.diffs import diff_text
@@ -37,7 +38,6 @@ from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -45,9 +45,6 @@ if TYPE_CHECKING:
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-
-with late_modules("pyplay.planning.remove.replacements.requests"):  # only for --replace
-    from pyplay.planning.remove.replacements import requests
 
 
 def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
@@ -119,7 +116,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         settle_intents(project, ledger)
         serial, checkout = ledger.serial(), git_of(project).checkout()
         tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
-        requested = requests.requested_keys(ledger, stack, request.replace) if request.replace else {}
+        requested = requested_keys(ledger, stack, request.replace) if request.replace else {}
         tracker.ledger_view.to_replace.update(*requested.values())
         if is_new_workspace(ledger):
             note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
@@ -145,6 +142,6 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         )
         refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
         plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
-    for warning in requests.unmet_requests(plan, requested) if requested else ():
+    for warning in unmet_requests(plan, requested) if requested else ():
         project.warn(warning)
     return plan

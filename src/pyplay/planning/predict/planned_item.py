@@ -38,6 +38,7 @@ from pyplay.planning.predict.effects import Effects
 from pyplay.planning.predict.expectation import ExpectedItem, Reach
 from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.planned_conditions import PlannedConditions
+from pyplay.planning.predict.planned_lifecycle import PlannedLifecycle
 from pyplay.planning.predict.predicted_results import (
     PREDICTED_RESULT_KEY,
     ResultShape,
@@ -66,7 +67,6 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup, refuse_ahead, without_blocking
 from pyplay.source.shapes import Result, is_map
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
 from pyplay.tasks.item_run import INCLUDES, ItemOutcome
@@ -76,9 +76,6 @@ from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
 from pyplay.templating.syntax import is_template
 from pyplay.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
-
-with late_modules("pyplay.planning.predict.planned_lifecycle"):  # few tasks have rules
-    from pyplay.planning.predict import planned_lifecycle
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Mapping
@@ -112,9 +109,7 @@ class PlannedItem:
         self._cause = ""  # the earlier task that may make that answer wrong
         self._unknown_variables: dict[str, Unknown] = {}  # those that the item sets
         self._planned: Step | None = None
-        self._lifecycle = action_run and planned_lifecycle.PlannedLifecycle(
-            probe, self._conditions, action_run, lambda: self._planned
-        )
+        self._lifecycle = action_run and PlannedLifecycle(probe, self._conditions, action_run, lambda: self._planned)
 
     def run(self) -> Awaitable[ItemOutcome]:
         """Plan the item, and return its outcome with its step attached."""

@@ -21,10 +21,6 @@ from pyplay.planning.record.attachments import notes_of, steps_of
 from pyplay.source.read_log import LOG, ReadLog
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.ledger.intents", "pyplay.ledger.writer"):  # not needed by a run that reports nothing
-    from pyplay.ledger import intents, writer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
@@ -37,6 +33,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import ChangeRecord, Claim, Key
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.ledger.writer import Writer
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.read_records import Renewals
@@ -137,8 +134,10 @@ class LedgerRecorder(MachineTracker):
         self.awaited: dict[Key, Claim] = {}
 
     @cached_property
-    def _writer(self) -> writer.Writer:
-        return writer.Writer(self._ledger, self._run, untaints=self._locks is not None)
+    def _writer(self) -> Writer:
+        from pyplay.ledger.writer import Writer  # noqa: PLC0415
+
+        return Writer(self._ledger, self._run, untaints=self._locks is not None)
 
     def result_received(self, result: TaskResult) -> None:
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
@@ -196,7 +195,9 @@ class LedgerRecorder(MachineTracker):
     def _expect_jobs(self, scopes: Sequence[str]) -> None:
         """Remember the planned changes of async jobs, so that a later `async_status` task can confirm them."""
         for scope in scopes:
-            for intent in intents.read(self._ledger, self._ledger.document(INTENT, scope)):
+            from pyplay.ledger.intents import read  # noqa: PLC0415
+
+            for intent in read(self._ledger, self._ledger.document(INTENT, scope)):
                 if (step := self._step_of(intent)) and step.detached and not step.cut_off:
                     self.awaited[intent.entry.key] = intent.entry.claims[0]
 
@@ -220,9 +221,11 @@ class LedgerRecorder(MachineTracker):
     def _warn_if_undone(self, report: Report) -> None:
         """Warn if a partial edit restores file content that an earlier task of this run overwrote."""
         resource, overwritten = report.resource, self._overwritten[report.claim.host]
+        from pyplay.ledger.writer import file_of  # noqa: PLC0415
+
         if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
-        elif (file := writer.file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
+        elif (file := file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
             message = f"'{overwritten[file][1]}' and '{report.claim.name}' undo each other's changes in every run"
             hint = "move the edit into the task that writes the whole file"
             self._warn(Diagnostic("file-and-part", message, help=hint, severity=Severity.WARNING))
@@ -263,9 +266,11 @@ class LedgerRecorder(MachineTracker):
         transaction = Transaction()
         for scope in self._intent_scopes:
             document = self._ledger.document(INTENT, scope)
-            stored = intents.read(self._ledger, document)
+            from pyplay.ledger.intents import read, store  # noqa: PLC0415
+
+            stored = read(self._ledger, document)
             if (still_open := list(self._still_open(stored))) != stored:
-                intents.store(self._ledger, document, still_open, transaction)
+                store(self._ledger, document, still_open, transaction)
         return transaction
 
     def _still_open(self, stored: Sequence[ChangeRecord]) -> Iterator[ChangeRecord]:

@@ -23,10 +23,6 @@ from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.planning.record.attachments import LedgerNotes
 from pyplay.planning.record.routes import connection_variables_of
 from pyplay.startup.fork_safety import cached_property
-from pyplay.startup.late_modules import late_modules
-
-with late_modules("pyplay.planning.model.reports"):  # not needed while all calls have receipts
-    from pyplay.planning.model import reports
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -186,7 +182,9 @@ class LedgerView:
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""
-        return list(reports.reports_of(self.stack, host, step, self.ledger.codec, sources=self.sources))
+        from pyplay.planning.model.reports import reports_of  # noqa: PLC0415
+
+        return list(reports_of(self.stack, host, step, self.ledger.codec, sources=self.sources))
 
     def is_recorded(self, host: str, step: Step) -> bool:
         """Whether `step` changes nothing, and the ledger already holds everything that it reports.
@@ -196,7 +194,9 @@ class LedgerView:
         if (step.scope or host) in self._replaced or any(resource.changes for resource in step.resources):
             return False
         codec = self.ledger.codec
-        for report in reports.reports_of(self.stack, host, step, codec, sources=self.sources, with_blobs=False):
+        from pyplay.planning.model.reports import reports_of  # noqa: PLC0415
+
+        for report in reports_of(self.stack, host, step, codec, sources=self.sources, with_blobs=False):
             key = hash(report.key)
             fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
             if _fingerprint(report.claim, report.resource.after) not in fingerprints:

@@ -27,15 +27,11 @@ from pyplay.run.console import write_err
 from pyplay.source.project_roots import project_name
 from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
 
 if TYPE_CHECKING:
     from pyplay.ledger.moves import Move
     from pyplay.run.project import Project
 
-with late_modules("pyplay.ledger.moves", "pyplay.ledger.store.moved"):  # few playbooks have `moved`
-    from pyplay.ledger import moves as move_rules
-    from pyplay.ledger.store import moved
 
 if TYPE_CHECKING:
     from pyplay.ledger.moves import Move
@@ -67,7 +63,11 @@ def open_ledger(project: Project) -> Ledger:
             if move.kind == "stack" and project.settings.ledger_url:
                 hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
                 check_project(ledger, move.old, project_of(project), hint)
-        view = moved.MovedLedger(ledger, moves) if moves else ledger
+        view = ledger
+        if moves:
+            from pyplay.ledger.store.moved import MovedLedger  # noqa: PLC0415
+
+            view = MovedLedger(ledger, moves)
         on_error.pop_all()
     return view
 
@@ -80,13 +80,15 @@ def _moves(project: Project) -> list[Move]:
         if raw_moves == []:
             continue
         origin = getattr(raw_moves, "origin", None) or play.origin
-        for move in move_rules.moves_of(raw_moves, origin):
+        from pyplay.ledger.moves import check_order, moves_of  # noqa: PLC0415
+
+        for move in moves_of(raw_moves, origin):
             in_use = {"host": project.inventory.hosts, "stack": (stack_of(project),)}.get(move.kind, ())
             if move.old in in_use:
                 message = f"the {move.kind} {move.old} has moved, but its name is still in use"
                 raise PlaybookError.of("bad-move", message, origin, help="remove the move, or use another name")
             moves += [] if move in moves else [move]
-        move_rules.check_order(moves, origin)
+        check_order(moves, origin)
     return moves
 
 

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.peer import way_digest
 from pyplay.ledger.machines import LOCAL, binding_of, digest_of, route_anchor
-from pyplay.startup.late_modules import late_modules
 from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
@@ -24,8 +23,6 @@ if TYPE_CHECKING:
     from pyplay.templating.scope import Scope
     from pyplay.templating.secrets import SecretTexts
 
-with late_modules("pyplay.planning.record.secrecy"):  # not needed while the variables stay the same
-    from pyplay.planning.record import secrecy
 
 if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
@@ -79,7 +76,9 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
     variables = _without_empty(variables)
     if variables == stored:
         return variables
-    return {name: value for name, value in variables.items() if not secrecy.holds_secret(value, secrets)}
+    from pyplay.planning.record.secrecy import holds_secret  # noqa: PLC0415
+
+    return {name: value for name, value in variables.items() if not holds_secret(value, secrets)}
 
 
 def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -12,12 +13,7 @@ from pyplay.run.checks.options import is_unknown
 from pyplay.source.booleans import may_be_true, read_boolean
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import origin_of
-from pyplay.startup.late_modules import late_modules
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating.lookups.search import candidates, find_file
-
-with late_modules("pyplay.source.diagnostic_text", "pyplay.source.text_place"):
-    from pyplay.source import diagnostic_text, text_place
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -25,8 +21,8 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
 
 _MODE_OPTIONS = ("mode", "directory_mode")
-_OCTAL = late_pattern(r"[0-7]{3,4}")
-_DIGITS_AFTER_KEY = late_pattern(r"\s*:\s*([0-9]+)\s*(?:[#,}].*)?")
+_OCTAL = re.compile(r"[0-7]{3,4}")
+_DIGITS_AFTER_KEY = re.compile(r"\s*:\s*([0-9]+)\s*(?:[#,}].*)?")
 
 
 def decimal_mode_warnings(task: Task) -> Iterator[Diagnostic]:
@@ -36,7 +32,9 @@ def decimal_mode_warnings(task: Task) -> Iterator[Diagnostic]:
         if type(value) is not int or not _OCTAL.fullmatch(str(value)):
             continue
         origin = task.arg_origins.get(name)
-        line = diagnostic_text.source_line(origin) if origin else None
+        from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
+
+        line = source_line(origin) if origin else None
         if origin is None or line is None:
             continue
         digits_match = _DIGITS_AFTER_KEY.fullmatch(line, origin.column - 1 + len(name))
@@ -78,7 +76,9 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
     is_literal = isinstance(raw_value, str) and str(raw_value) == name and origin_of(raw_value) is not None
     length = len(name) if is_literal else 0
     if is_literal and key != RAW and origin == task.arg_origins.get(key):
-        origin, length = text_place.place_in_text(origin, key, name)
+        from pyplay.source.text_place import place_in_text  # noqa: PLC0415
+
+        origin, length = place_in_text(origin, key, name)
     return Diagnostic(
         "missing-file",
         f"{task.action}: file '{name}' not found",

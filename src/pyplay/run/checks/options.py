@@ -5,6 +5,7 @@ Only literal values can be checked. Templates and vault values are skipped, beca
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.spec import validate_args
@@ -16,11 +17,6 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, Trusted, origin_of
 from pyplay.source.vault import VaultText
-from pyplay.startup.late_modules import late_modules
-from pyplay.startup.patterns import late_pattern
-
-with late_modules("pyplay.source.diagnostic_text", "pyplay.source.text_place"):
-    from pyplay.source import diagnostic_text, text_place
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -31,8 +27,8 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import ModuleOptions
 
 _ACTION_GROUP_PREFIX = "group/"
-_KEY_AND_VALUE = late_pattern(r"([A-Za-z_]\w*)(?::| +)(\S.*)")
-_PATH_PART = late_pattern(r"[^.\[\]]+")
+_KEY_AND_VALUE = re.compile(r"([A-Za-z_]\w*)(?::| +)(\S.*)")
+_PATH_PART = re.compile(r"[^.\[\]]+")
 
 
 def is_unknown(value: Any) -> bool:
@@ -130,7 +126,9 @@ def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: l
     for name in unknown_names:
         if name in table.spec.get("also", ()) or name.startswith("_"):
             continue
-        origin, length = text_place.name_place(name, task.args, task.arg_origins)
+        from pyplay.source.text_place import name_place  # noqa: PLC0415
+
+        origin, length = name_place(name, task.args, task.arg_origins)
         yield Diagnostic(
             "unknown-option",
             f"'{task.action}' has no option '{name}'" + (" and ignores it" if policy == "ignored" else ""),
@@ -147,7 +145,9 @@ def _unknown_option_help(name: str, option_names: Sequence[str], task: Task, ori
     key_and_value = _KEY_AND_VALUE.match(name)
     # Inside braces, YAML parses `key:value` without a space as a single key.
     if key_and_value is not None and key_and_value[1] in option_names and origin is not None:
-        line = (diagnostic_text.source_line(origin) or "").strip()
+        from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
+
+        line = (source_line(origin) or "").strip()
         return f"write: {line.replace(name, f'{key_and_value[1]}: {key_and_value[2]}', 1)}"
     if name in KEYWORDS and TASK in KEYWORDS[name].on and origin is not None:
         if origin.line > task.origin.line and origin != origin_of(task.args.get(name)):
@@ -175,7 +175,9 @@ def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, 
     parts: list[str] = _PATH_PART.findall(fault.option)
     head = parts[0] if parts else ""
     key = next((name for name in task.args if table.names.get(name) == head), head)
-    origin, length = text_place.name_place(key, task.args, task.arg_origins)
+    from pyplay.source.text_place import name_place, place_in_text  # noqa: PLC0415
+
+    origin, length = name_place(key, task.args, task.arg_origins)
     if key not in task.args:
         return key, task.origin, 0
     value: Any = task.args[key]
@@ -188,7 +190,7 @@ def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, 
         value = inner
     if fault.code in ("bad-choice", "wrong-type") and isinstance(value, Trusted) and (place := origin_of(value)):
         if place == task.arg_origins.get(key):
-            origin, length = text_place.place_in_text(place, key, value)
+            origin, length = place_in_text(place, key, value)
         else:
             origin, length = place, len(value) if "\n" not in value else 0
     return key, origin or task.origin, length if origin else 0

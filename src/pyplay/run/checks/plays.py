@@ -29,11 +29,7 @@ from pyplay.run.checks.options import is_unknown, option_diagnostics
 from pyplay.source.booleans import may_be_true
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
-from pyplay.startup.late_modules import late_modules
 from pyplay.templating.syntax import has_template
-
-with late_modules("pyplay.run.checks.roles"):
-    from pyplay.run.checks import roles as role_check
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
@@ -197,7 +193,9 @@ class EarlyCheck:
                 return False
             return not name.startswith("ansible_") and not self._context.has_variable(play, task, name)
 
-        for diagnostic, may_change in role_check.role_diagnostics(task, role, self._options.extra_vars, is_missing):
+        from pyplay.run.checks.roles import role_diagnostics  # noqa: PLC0415
+
+        for diagnostic, may_change in role_diagnostics(task, role, self._options.extra_vars, is_missing):
             may_be_overridden = may_change and (self._may_have_new_variables or str(diagnostic.key) in self._registered)
             self._record(diagnostic, task, uncertain=may_be_overridden or self._is_uncertain(task, play))
 

@@ -6,6 +6,7 @@ not defined anywhere.
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
@@ -15,7 +16,6 @@ from pyplay.diagnostics.model import Diagnostic
 from pyplay.run.checks.options import is_unknown, item_with_origin
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
-from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import Variables
 
 _UNKNOWN_VALUE = "{{ … }}"  # placeholder for a value that is not known yet
-_PATH_PART = late_pattern(r"[^.\[\]]+")
+_PATH_PART = re.compile(r"[^.\[\]]+")
 
 
 def role_diagnostics(

@@ -10,6 +10,7 @@ looks for the unsupported names in variables that are already loaded, and in the
 from __future__ import annotations
 
 import os
+import re
 from contextlib import suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
@@ -20,7 +21,6 @@ from pyplay.engine.render import comma_joined
 from pyplay.inventory.members import Host
 from pyplay.inventory.patterns import select_names
 from pyplay.source.paths import is_file
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 _CONNECTION, _METHOD = "ansible_connection", "ansible_become_method"
 _REFUSED = REFUSED_KINDS + REFUSED_METHODS
-_ASSIGNMENT = late_pattern(rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_REFUSED)})")
+_ASSIGNMENT = re.compile(rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_REFUSED)})")
 
 
 def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:

@@ -18,7 +18,6 @@ from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import NotAhead
-from pyplay.startup.late_modules import late_modules
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import file_stamp, is_ahead, set_ahead
 
@@ -32,9 +31,6 @@ if TYPE_CHECKING:
     from pyplay.shipping.session import ModuleCall, RunnerSession
     from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.hosts.connection_options import Destination
-
-with late_modules("pyplay.shipping.session"):
-    from pyplay.shipping import session as runner_session
 
 
 class Pipeline:
@@ -132,17 +128,19 @@ class CallPosition(Gate):
     async def _send(self, runner: RunnerClient, call: ModuleCall, number: int, *, ahead: bool) -> CallResult:
         refusals = 0
         while self._pipeline.may_send_to(session := await runner.session(), ahead=ahead):
+            from pyplay.shipping.session import CallHeld, PipelinePlace, RunnerStale  # noqa: PLC0415
+
             try:
-                answer = session.send(call, runner_session.PipelinePlace(number, self._stamps))
+                answer = session.send(call, PipelinePlace(number, self._stamps))
                 self.was_sent = True
                 set_ahead(ahead=False)
                 return await answer
-            except runner_session.RunnerStale:
+            except RunnerStale:
                 if ahead:
                     break
                 refusals += 1
                 await runner.replace_stale(session, refusals)
-            except runner_session.CallHeld:
+            except CallHeld:
                 if ahead:  # otherwise the Runner has ended while the call waited, and `send` will say so
                     break
         raise NotAhead

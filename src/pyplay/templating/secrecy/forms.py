@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import base64
-import json
 import re
-from urllib.parse import quote
 
 MIN_LENGTH = 4
 """Shorter secrets are not searched for in texts: replacing every `1` would reveal more than it hides."""
 _READABLE_RUN = r"[^\0-\x08\n-\x1f\x7f\ufffd\udc80-\udcff]{8,}"
 _ESCAPED = re.compile(r"[^ !#-&(-\[\]-~]")  # all but the printable ASCII characters that no kind of quoting changes
-_JSON_ENCODERS = (json.JSONEncoder().encode, json.JSONEncoder(ensure_ascii=False).encode)
 
 _YAML_ESCAPES = str.maketrans({
     "\0": "\\0", "\a": "\\a", "\b": "\\b", "\t": "\\t", "\n": "\\n", "\v": "\\v", "\f": "\\f", "\r": "\\r",
@@ -53,6 +50,8 @@ def _embedded_base64_forms(raw: bytes) -> set[str]:
 
 def forms_of(secret: str) -> set[str]:
     """Return `secret` and its encoded forms: quoted for shells, JSON and Python, base64, and URL-encoded."""
+    from urllib.parse import quote  # noqa: PLC0415  # most runs have no secrets
+
     raw = secret.encode("utf-8", "surrogatepass")
     in_path = quote(raw)
     in_query = in_path.replace("/", "%2F")
@@ -61,10 +60,13 @@ def forms_of(secret: str) -> set[str]:
 
 
 def _quoted_forms(secret: str) -> set[str]:
+    import json  # noqa: PLC0415  # most runs have no secrets
+
+    encoders = (json.JSONEncoder().encode, json.JSONEncoder(ensure_ascii=False).encode)
     forms = {secret, secret.replace("'", "'\"'\"'"), secret.replace("'", "''")}
     forms |= {_yaml_quoted(secret), secret.translate(_YAML_ESCAPES)}
     for _ in range(2):  # twice, because output that contains JSON is itself printed as JSON
-        forms |= {encode(form)[1:-1] for form in forms for encode in _JSON_ENCODERS}
+        forms |= {encode(form)[1:-1] for form in forms for encode in encoders}
     return forms | {repr(form)[1:-1] for form in forms}
 
 

@@ -7,7 +7,6 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.semver import sort_key
-from pyplay.startup.patterns import late_pattern
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr
 
@@ -63,7 +62,7 @@ def parse_loose(text: str) -> list[int | str]:
     return [int(part) if part.isdigit() else part for part in _LOOSE_PART.findall(text)]
 
 
-_STRICT = late_pattern(r"(\d+)\.(\d+)(?:\.(\d+))?(?:([ab])(\d+))?", re.ASCII)
+_STRICT = re.compile(r"(\d+)\.(\d+)(?:\.(\d+))?(?:([ab])(\d+))?", re.ASCII)
 
 
 def parse_strict(text: str) -> tuple[Any, ...]:
@@ -78,7 +77,7 @@ def parse_strict(text: str) -> tuple[Any, ...]:
     return (int(major), int(minor), int(patch or 0), (stage, int(number)) if stage else ("z", 0))
 
 
-_SEMVER = late_pattern(
+_SEMVER = re.compile(
     r"(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)"
     r"(?:-((?:0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(?:\.(?:0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*))?"
     r"(?:\+[0-9a-zA-Z-]+(?:\.[0-9a-zA-Z-]+)*)?",
