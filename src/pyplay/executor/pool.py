@@ -34,6 +34,7 @@ from pyplay.executor.wire import (
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.portable import usable_cpus
+from pyplay.templating.secrets import Derived
 
 if TYPE_CHECKING:
     import socket
@@ -76,6 +77,8 @@ class WorkerPool:
 
     `shared_tasks` holds the plays and tasks that both the controller and the workers have. The secrets that workers
     decrypt are added to `secrets`. `terminal` shows the workers' prompts.
+
+    If the pool `relays_secrets`, every worker learns the secrets of the others, since variables pass between hosts.
     """
 
     def __init__(
@@ -85,7 +88,9 @@ class WorkerPool:
         *,
         size: int | None = None,
         terminal: Terminal | None = None,
+        relays_secrets: bool = False,
     ) -> None:
+        self._relays_secrets = relays_secrets
         self._shared, self._codec, self._secrets = shared_tasks, shared_tasks.codec, secrets
         self._size = max(1, size or usable_cpus())
         self._terminal = terminal or ControllerTerminal()
@@ -258,6 +263,15 @@ class WorkerPool:
                 self._handle_message(worker, message)
         return bool(data)
 
+    def _learn_secrets(self, texts: Sequence[str]) -> None:
+        # A host can choose a derived secret, and must not decide what is masked for others.
+        new = tuple(text for text in texts if text not in self._secrets and not isinstance(text, Derived))
+        for text in texts:
+            self._secrets.add(text)
+        if new and self._relays_secrets:
+            self._definitions.append(message := self._encode(Secrets(new)))
+            self._send_to_all(message)
+
     def _handle_message(self, worker: _Worker, message: Any) -> None:
         if isinstance(message, PromptRequest):
             self._prompt_requests.append((worker, message))
@@ -268,8 +282,7 @@ class WorkerPool:
         elif isinstance(message, VariablesRead):
             inputs.variables_read.update(message.names)
         elif isinstance(message, Secrets):
-            for text in message.texts:
-                self._secrets.add(text)
+            self._learn_secrets(message.texts)
         elif isinstance(message, Stopped):
             worker.stopped = message.tasks
         else:

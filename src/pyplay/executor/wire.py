@@ -81,7 +81,7 @@ class Records:
 
 @dataclass(frozen=True, slots=True)
 class Secrets:
-    """Worker to controller: newly found secrets, sent before any message that may contain them."""
+    """In both directions: newly found secrets, sent before any message that may contain them."""
 
     texts: tuple[str, ...]
 

@@ -35,6 +35,7 @@ from pyplay.executor.wire import (
     Release,
     Reset,
     RunRound,
+    Secrets,
     Stopped,
 )
 from pyplay.source.blocking import NotAhead
@@ -264,6 +265,9 @@ class Worker:
                 self._setup.shared_tasks.learn(message)
             case NewVariables():
                 cast("Any", self._setup.variables).learn(message)
+            case Secrets(texts):
+                for text in texts:
+                    self._setup.environment.secrets.add(text)
             case Release(hosts):
                 self._spawn(self._access.release(hosts))
             case Reset(host):

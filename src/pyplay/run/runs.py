@@ -89,7 +89,7 @@ def run_playbooks(
         early_zygote.close()
         early_zygote = None
     if is_local:
-        pool = WorkerPool(shared_tasks, project.secrets, terminal=terminal)
+        pool = WorkerPool(shared_tasks, project.secrets, terminal=terminal, relays_secrets=True)
         zygote = send_inputs(inputs, log.fd, early_zygote)
     else:
         from pyplay.run.cluster import open_cluster  # noqa: PLC0415  # only on a cluster
