@@ -66,6 +66,11 @@ def test_restconf(rack):
         """
         try:
             rack.play(tasks)
+            change = """
+                - ansible.netcommon.restconf_config: {path: /data/one, method: put, content: '{"a": "new"}'}
+                  diff: true
+            """
+            assert '-    "a": "one"\n+    "a": "new"' in rack.play(change)
             mute = """- ansible.netcommon.restconf_config: {path: /data/mute, method: put, content: '{"a": 1}'}"""
             assert "may have run" in rack.play(mute, code=2)
             assert "is unknown" in rack.run("resume", code=None)

@@ -112,6 +112,8 @@ class Device:
         except TimeoutError:
             result = {"failed": True, "msg": f"async task did not complete within the requested time - {seconds}s"}
         commands, diff = commands_in(result), result.get("diff")
+        if file.name.endswith(".restconf_config") and is_map(diff) and diff.get("after") == result.get("running"):
+            result["diff"] = {"before": diff.get("after"), "after": diff.get("before")}  # the module swaps the sides
         has_own_diff = any(diff.values()) if is_map(diff) else diff
         if args["_ansible_diff"] and commands and not has_own_diff:
             result["diff"] = {"prepared": "\n".join(commands)}
