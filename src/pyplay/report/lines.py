@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.contract.events import CENSORED_ITEM
+from pyplay.report.places import without_password_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -65,8 +66,12 @@ def has_failed_items(result: ResultView) -> bool:
 
 
 def arguments_text(task: TaskStart) -> str:
-    """Return the task's arguments as they are written in the playbook, or "" if the task has `no_log`."""
-    return "" if task.private else ", ".join(f"{name}={value}" for name, value in task.args.items())
+    """Return the task's arguments as they are written in the playbook, or "" if the task has `no_log`.
+
+    A module names its secret options only when it runs, so those that look like a password are masked here.
+    """
+    arguments = (without_password_in(f"{name}={value}") for name, value in task.args.items())
+    return "" if task.private else ", ".join(arguments)
 
 
 def meta_lines(action: str, hosts: Sequence[str]) -> list[str]:

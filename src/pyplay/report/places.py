@@ -41,6 +41,12 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
     return render_text(without_password(Diagnostic("", "", origin)), show_source=not private).partition("\n")[2]
 
 
+def without_password_in(text: str) -> str:
+    """Return `text`, cut off where a password begins."""
+    password = _BEFORE_PASSWORD.search(text)
+    return text[: password.end()] + MASK if password else text
+
+
 def without_password(diagnostic: Diagnostic) -> Diagnostic:
     """Return `diagnostic` with its source line cut off where a password begins.
 
@@ -51,6 +57,4 @@ def without_password(diagnostic: Diagnostic) -> Diagnostic:
         return diagnostic
     from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
 
-    line = source_line(diagnostic.origin) or ""
-    password = _BEFORE_PASSWORD.search(line)
-    return replace(diagnostic, source=line[: password.end()] + MASK if password else line)
+    return replace(diagnostic, source=without_password_in(source_line(diagnostic.origin) or ""))

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
 
 _MAX_SECRETS = 5000
+_MIN_TOKEN = 20
 
 
 def learn_from_arguments(secrets: SecretTexts, args: ModuleOptions, no_log_options: Iterable[str]) -> list[str]:
@@ -29,9 +30,12 @@ def learn_from_arguments(secrets: SecretTexts, args: ModuleOptions, no_log_optio
 
 
 def learn_url_logins(secrets: SecretTexts, text: str) -> None:
-    """Add the `user:password` of the URLs in `text` to `secrets`. The password alone may be a common word."""
+    """Add the `user:password` of the URLs in `text` to `secrets`. The password alone may be a common word.
+
+    A long user without a password is taken for a token.
+    """
     for login in logins_in(text)[:_MAX_SECRETS]:
-        if login.partition(":")[2]:
+        if login.partition(":")[2] or len(login) >= _MIN_TOKEN:
             secrets.add(login, derived=True)
 
 

@@ -131,3 +131,22 @@ def test_a_directory_that_cannot_be_made_is_a_warning(tmp_path: Path) -> None:
     )
     junit.run_ended({}, {})
     assert [warning.code for warning in warnings] == ["junit"]
+
+
+def test_a_name_holds_no_secret_argument(pyplay) -> None:
+    module = """
+        from ansible.module_utils.basic import AnsibleModule
+        AnsibleModule({"pin": {"no_log": True}, "door": {}}).exit_json()
+    """
+    playbook = """
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - unlock: {pin: "sesame<1>", door: front}
+            - {user: {name: ann, password: sesame-2}, when: false}
+            - command: "true https://sesame-3-0123456789abcdef@example.com/"
+    """
+    pyplay.write({"site.yml": playbook, "library/unlock.py": module})
+    done = pyplay("-i", "a,", "-c", "local", "site.yml", ANSIBLE_CALLBACKS_ENABLED="junit", JUNIT_OUTPUT_DIR="out")
+    text = next((pyplay.root / "out").iterdir()).read_text()
+    assert (done.code, "door=front" in text, "name=ann" in text, "sesame" in text) == (0, True, True, False), text

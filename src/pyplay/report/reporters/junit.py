@@ -16,7 +16,7 @@ from pyplay.report.failures import failure_reason
 from pyplay.report.lines import arguments_text
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censor, clean, printable
-from pyplay.startup.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -47,6 +47,7 @@ class _Case:
 
     classname: str
     name: str
+    arguments: str
     seconds: float
     outcome: str
     body: str
@@ -93,6 +94,7 @@ class JunitReporter(Reporter):
             return
         task, start_time = self._tasks.get(result.task_id, (self._task, self._start_time))
         outcome, body = self._outcome(result, event.action)
+        task = replace(task, private=True) if result.private else task  # `no_log` may differ between hosts
         self._add_case(task, start_time, result.host, outcome, body)
 
     def _outcome(self, result: TaskResult, action: str) -> tuple[str, str]:
@@ -112,8 +114,8 @@ class JunitReporter(Reporter):
         if not task.name.rpartition(" : ")[2].startswith(self._options.prefix):
             return
         arguments = "" if self._options.hide_arguments else arguments_text(task)
-        name = f"[{host}] {self._play}: {task.name} {arguments}".rstrip()
-        self._cases.append(_Case(self._classname(task), name, time.monotonic() - start_time, outcome, body))
+        name = f"[{host}] {self._play}: {task.name}"
+        self._cases.append(_Case(self._classname(task), name, arguments, time.monotonic() - start_time, outcome, body))
 
     def _classname(self, task: TaskStart) -> str:
         options = self._options
@@ -147,13 +149,15 @@ class JunitReporter(Reporter):
         return [
             '<?xml version="1.0" encoding="utf-8"?>\n',
             f"<testsuites {common} {totals}>\n\t{suite}\n",
-            *map(_element, cases),
+            *(_element(case, self._output.mask_all) for case in cases),
             "\t</testsuite>\n</testsuites>\n",
         ]
 
 
-def _element(case: _Case) -> str:
-    head = f'classname={_attribute(case.classname)} name={_attribute(case.name)} time="{case.seconds:.6f}"'
+def _element(case: _Case, mask: Callable[[str], str]) -> str:
+    """Return `case` as XML. Its arguments are masked only now, since its module may have named secret ones."""
+    name = f"{case.name} {mask(case.arguments)}".rstrip()
+    head = f'classname={_attribute(case.classname)} name={_attribute(name)} time="{case.seconds:.6f}"'
     return f"\t\t<testcase {head}>\n\t\t\t{case.body}\n\t\t</testcase>\n"
 
 
