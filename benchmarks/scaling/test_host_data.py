@@ -13,8 +13,8 @@ from timing import is_linear
 
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.remove.replacements.extent import outermost
-from pyplay.planning.render.former_secrets import FormerSecrets
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.report.former_secrets import FormerSecrets
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
 
@@ -36,7 +36,9 @@ def test_many_old_lines_and_long_new_ones_take_linear_time(piece: str, ends: int
     def work(count: int) -> None:
         after = "\n".join(f"a {piece * count}{MASK}{end}" for end in range(ends))
         diff = {"before": "\n".join(f"a {n}" for n in range(count)), "after": after}
-        FormerSecrets([diff]).hidden_in(diff)
+        former = FormerSecrets()
+        former.learn([diff | {"after": after.replace(MASK, "sesame")}], lambda text: text.replace("sesame", MASK))
+        former.hidden_in(diff)
 
     assert is_linear(work, 500)
 

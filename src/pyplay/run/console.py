@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from pyplay.contract.terminal import Terminal
     from pyplay.history.recorder import HistoryRecorder
     from pyplay.report.assembly import ReporterFactory
+    from pyplay.report.former_secrets import FormerSecrets
     from pyplay.report.live.screen import Screen
     from pyplay.report.names import ReporterChoice
     from pyplay.report.output import Output
@@ -45,7 +46,8 @@ class Console:
     - If `live` is true, the lines of commands are shown while they run.
     - `warned` collects the warnings that were shown, so that none is shown twice.
 
-    If the command is recorded in the history, the attribute `history` returns its recorder.
+    If the command is recorded in the history, the attribute `history` returns its recorder. An apply sets
+    `former_secrets` to those that its plan has found.
     """
 
     def __init__(
@@ -66,6 +68,7 @@ class Console:
         self._reporters: dict[str, Sequence[Reporter]] = {}
         self._later: list[Callable[[], Reporter]] = []
         self.history: Callable[[], HistoryRecorder] | None = None
+        self.former_secrets: FormerSecrets | None = None
 
     @cached_property
     def choice(self) -> ReporterChoice:
@@ -154,11 +157,15 @@ class Console:
 
     def _mask_event(self, value: Any) -> Any:
         """Return the event `value` with its secrets masked."""
-        if not self._secrets:
+        if not (self._secrets or self.former_secrets):
             return value
+        from pyplay.report.former_secrets import FormerSecrets  # noqa: PLC0415
         from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
 
-        return mask_event(value, self._remembering_mask)
+        if self.former_secrets is None:
+            self.former_secrets = FormerSecrets()
+        mask = self._remembering_mask
+        return self.former_secrets.hidden_in_event(value, mask_event(value, mask), mask)
 
     @cached_property
     def _remembering_mask(self) -> Callable[[str], str]:

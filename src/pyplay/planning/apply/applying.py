@@ -29,6 +29,7 @@ from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
+from pyplay.planning.render.document import former_secrets
 from pyplay.planning.render.plan_text import pluralize, with_actions
 from pyplay.playbook.addresses import stable_address
 from pyplay.report.shown import one_line
@@ -73,6 +74,7 @@ def apply_plan(
 
     A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
     """
+    console.former_secrets = former_secrets(plan, project.secrets.mask)
     applier = Applier(plan, project.store, no_refresh=options.no_refresh)
     with record_apply(project, plan, locks, fingerprint) as recording:
         mode = ApplyMode(plan, options, project.loader.tasks.values(), recording and recording.recorder.ledger_view)

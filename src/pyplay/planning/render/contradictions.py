@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.model import DIGESTS, Attributes
 from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
+from pyplay.report.former_secrets import FormerSecrets
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -77,7 +78,11 @@ def edited_lines(planned: Sequence[Any], actual: Any, mask: Callable[[str], str]
     then, now = _texts(planned, "before") or _texts(parts, "after"), _texts(parts, "before")
     if len(then) != 1 or len(now) != 1:
         return []
-    old, new = (mask(text).splitlines()[:_MAX_COMPARED] for text in (*then, *now))
+    former = FormerSecrets()  # where the task writes a secret, both versions may have one
+    for wanted in _texts([*planned, *parts], "after"):
+        former.learn(({"before": text, "after": wanted} for text in (*then, *now)), mask)
+    shown = former.hidden_in({"before": mask(then[0]), "after": mask(now[0])})
+    old, new = (shown[side].splitlines()[:_MAX_COMPARED] for side in ("before", "after"))
     lines = [f"  {line[:_WIDTH]}" for line in difflib.unified_diff(old, new, "in the plan", "now", n=0, lineterm="")]
     return lines if len(lines) <= _MAX_SHOWN else [*lines[:_MAX_SHOWN], "  … (a new plan shows the rest)"]
 

@@ -13,9 +13,9 @@ from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.planning.model.values import Pending
-from pyplay.planning.render.former_secrets import FormerSecrets
 from pyplay.planning.render.removals_document import orphans_document, removal_document
 from pyplay.planning.render.unknown_text import without_unknown_deletions
+from pyplay.report.former_secrets import FormerSecrets
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -129,11 +129,28 @@ def _diff_texts(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any
     """Return the diffs to show, by the identity of their step."""
     steps = {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs and not step.private}
     masked = {key: hide(diffs) for key, step in steps.items() if (diffs := _informative_diffs(step))}
-    former = FormerSecrets(diff for diffs in masked.values() for diff in diffs)
+    former = former_secrets(plan, hide)
     return {
         key: diff_text([without_unknown_deletions(former.hidden_in(diff)) for diff in diffs])
         for key, diffs in masked.items()
     }
+
+
+def former_secrets(plan: Plan, mask: Callable[[str], str]) -> FormerSecrets:
+    """Return what neither the diffs of `plan` nor those of its apply may show."""
+    steps = {id(step): step for host in plan.hosts.values() for step in host.steps}.values()
+    # A task with `no_log` has no diff, so nothing tells which lines of its file are the secret ones.
+    private = {path for step in steps if step.private for path in _files_of(step)}
+    former = FormerSecrets()
+    for step in (step for step in steps if step.diffs):
+        former.learn(step.diffs, mask)
+        if not private.isdisjoint(_files_of(step)):
+            former.hide_context(step.diffs, mask)
+    return former
+
+
+def _files_of(step: Step) -> set[str]:
+    return {resource.id.file for resource in (*step.resources, *step.preview) if resource.id.file}
 
 
 def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:

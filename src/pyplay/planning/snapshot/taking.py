@@ -56,7 +56,17 @@ def take_snapshot(recorder: Recorder, project: Project, plan: Plan) -> Snapshot:
             for directory in (*(os.path.join(top, "roles") for top in projects), *project.settings.roles_path):
                 reserve.add_roles(directory)
         reserve.add_variables()
-    return recorder.finish(projects, roles, project.secrets)
+    snapshot = recorder.finish(projects, roles, project.secrets)
+    # An apply may show these texts before the task that reads their secrets has run.
+    in_texts = (secret for text in _file_texts(plan) for secret in project.secrets.parts_of(text))
+    return replace(snapshot, secrets=tuple(dict.fromkeys((*snapshot.secrets, *in_texts))))
+
+
+def _file_texts(plan: Plan) -> Iterator[str]:
+    """Yield the contents of files, old and new, that the steps of `plan` hold."""
+    for step in _distinct_steps(plan):
+        sides = (diff.get(side) for diff in step.diffs for side in ("before", "after"))
+        yield from (text for text in (*sides, (step.arguments or {}).get("content")) if isinstance(text, str))
 
 
 def _reserve_step_files(reserve: Reserve, project: Project, steps: Iterable[Step]) -> None:
