@@ -12,13 +12,13 @@ import binascii
 import datetime as dt
 import json
 from dataclasses import MISSING, fields
-from functools import cache, partial
+from functools import cache
 from pathlib import PosixPath
-from types import NoneType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.contract.loop_progress import LoopProgress
 from pyplay.contract.messages import IncludeCall, ItemResult, TaskResult
+from pyplay.contract.value_types import JSON_SCALARS, ValueType, makers_by_tag, member_parts, tagged, text_parts
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
 from pyplay.inventory.patterns import HostNames
@@ -31,11 +31,7 @@ from pyplay.templating.secrecy.short import SecretPair
 from pyplay.templating.secrets import Derived, DerivedWord, SecretWord
 from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
 _TAG, _PARTS = "!", "parts"
-_SCALARS = frozenset({str, int, float, bool, NoneType})
 _RECORDS: dict[type, str] = {
     Checkpoint: "checkpoint",
     Stop: "stop",
@@ -46,76 +42,45 @@ _RECORDS: dict[type, str] = {
     IncludeCall: "include",
     LoopProgress: "loop",
 }
-_text = str.__str__
+_TAGS: dict[type, str] = {
+    Trusted: "trusted", TemplateKey: "template key", Computed: "computed", Secret: "secret", VaultText: "vault",
+    DecryptedText: "decrypted", SecretWord: "secret word", DerivedWord: "derived word", SecretPair: "secret pair",
+    SecretInt: "secret int", SecretFloat: "secret float", SecretDate: "secret date", SecretDateTime: "secret datetime",
+    dt.date: "date", dt.datetime: "datetime", dt.time: "time", bytes: "bytes", set: "set", frozenset: "frozenset",
+    dict: "pairs", SourceList: "source list", SourceMap: "source map",
+}  # fmt: skip
 
 
-def _only_text(value: str) -> list[str]:
-    return [_text(value)]
-
-
-def _with_origin(value: Trusted | VaultText) -> list[Any]:
-    return [_text(value), value.origin]
-
-
-def _members(value: Iterable[Any]) -> list[Any]:
-    return [[*value]]
-
-
-def _iso(value: dt.date | dt.time) -> list[str]:
-    return [value.isoformat()]
-
-
-def _secret(text: str, origin: Origin | None, is_literal: object) -> Secret:
-    return Secret(text, origin, literal=bool(is_literal))
+def _undecryptable_parts(value: Any) -> list[Any]:
+    return [value.text, value.error.diagnostics[0].code, str(value.error)]
 
 
 def _undecryptable(text: VaultText, code: str, message: str) -> Undecryptable:
     return Undecryptable(text, PlaybookError.of(code, message, text.origin))
 
 
-_TYPES: dict[type, tuple[str, Callable[[Any], list[Any]], Callable[..., Any]]] = {
-    # by class: its tag, the parts of a value, and what makes the value from those
-    str: ("text", _only_text, str),
-    Trusted: ("trusted", _with_origin, Trusted),
-    TemplateKey: ("template key", _with_origin, TemplateKey),
-    Computed: ("computed", _with_origin, Computed),
-    Secret: ("secret", lambda value: [*_with_origin(value), value.literal], _secret),
-    VaultText: ("vault", _with_origin, VaultText),
-    DecryptedText: ("decrypted", lambda value: [_text(value), value.ciphertext], DecryptedText),
-    Undecryptable: (
-        "undecryptable",
-        lambda value: [value.text, value.error.diagnostics[0].code, str(value.error)],
-        _undecryptable,
-    ),
-    VaultPath: ("vault path", _only_text, VaultPath),
-    HostNames: ("host names", _only_text, HostNames),
-    SecretWord: ("secret word", _only_text, SecretWord),
-    SecretPair: ("secret pair", _only_text, SecretPair),
-    Derived: ("derived", _only_text, Derived),
-    DerivedWord: ("derived word", _only_text, DerivedWord),
-    int: ("int", lambda value: [int(value)], int),
-    SecretInt: ("secret int", lambda value: [int(value)], SecretInt),
-    float: ("float", lambda value: [float(value)], float),
-    SecretFloat: ("secret float", lambda value: [float(value)], SecretFloat),
-    complex: ("complex", lambda value: [value.real, value.imag], complex),
-    dt.date: ("date", _iso, dt.date.fromisoformat),
-    SecretDate: ("secret date", _iso, SecretDate.fromisoformat),
-    dt.datetime: ("datetime", _iso, dt.datetime.fromisoformat),
-    SecretDateTime: ("secret datetime", _iso, SecretDateTime.fromisoformat),
-    dt.time: ("time", _iso, dt.time.fromisoformat),
-    dt.timedelta: ("timedelta", lambda value: [value.days, value.seconds, value.microseconds], dt.timedelta),
-    bytes: ("bytes", lambda value: [binascii.b2a_base64(value).decode()], binascii.a2b_base64),
-    PosixPath: ("path", lambda value: [str(value)], PosixPath),
-    range: ("range", lambda value: [value.start, value.stop, value.step], range),
-    list: ("list", _members, list),
-    tuple: ("tuple", _members, tuple),
-    set: ("set", _members, set),
-    frozenset: ("frozenset", _members, frozenset),
-    dict: ("pairs", lambda value: [[[*pair] for pair in value.items()]], dict),
-    SourceList: ("source list", lambda value: [[*value], value.origin], SourceList),
-    SourceMap: ("source map", lambda value: [dict(value), value.origin, value.key_origins], SourceMap),
-    Origin: ("origin", list, Origin),
-    type(OMIT): ("omit", lambda _: [], lambda: OMIT),
+_TYPES: dict[type, tuple[str, ValueType]] = {
+    **tagged(_TAGS),
+    # These two have other parts than in a plan: a newline after the base64, and a mapping in place of pairs.
+    bytes: ("bytes", ValueType(lambda value: [binascii.b2a_base64(value).decode()], binascii.a2b_base64)),
+    SourceMap: ("source map", ValueType(lambda value: [dict(value), value.origin, value.key_origins], SourceMap)),
+    # A registered result may hold whatever a template can compute.
+    Undecryptable: ("undecryptable", ValueType(_undecryptable_parts, _undecryptable)),
+    VaultPath: ("vault path", ValueType(text_parts, VaultPath)),
+    HostNames: ("host names", ValueType(text_parts, HostNames)),
+    Derived: ("derived", ValueType(text_parts, Derived)),
+    complex: ("complex", ValueType(lambda value: [value.real, value.imag], complex)),
+    dt.timedelta: ("timedelta", ValueType(lambda value: [value.days, value.seconds, value.microseconds], dt.timedelta)),
+    PosixPath: ("path", ValueType(lambda value: [str(value)], PosixPath)),
+    range: ("range", ValueType(lambda value: [value.start, value.stop, value.step], range)),
+    tuple: ("tuple", ValueType(member_parts, tuple)),
+    Origin: ("origin", ValueType(list, Origin)),
+    type(OMIT): ("omit", ValueType(lambda _: [], lambda: OMIT)),
+    # JSON has these, but not their subclasses.
+    str: ("text", ValueType(text_parts, str)),
+    int: ("int", ValueType(lambda value: [int(value)], int)),
+    float: ("float", ValueType(lambda value: [float(value)], float)),
+    list: ("list", ValueType(member_parts, list)),
 }
 
 
@@ -130,18 +95,20 @@ class _Encoder:
 
     def encode(self, value: Any) -> Any:
         kind, encode = value.__class__, self.encode
-        if kind in _SCALARS:
+        if kind in JSON_SCALARS:
             return value
         if kind is list:
-            return [member if member.__class__ in _SCALARS else encode(member) for member in value]
+            return [member if member.__class__ in JSON_SCALARS else encode(member) for member in value]
         if kind is dict and _TAG not in value and {str}.issuperset(map(type, value)):
-            return {key: member if member.__class__ in _SCALARS else encode(member) for key, member in value.items()}
+            return {
+                key: member if member.__class__ in JSON_SCALARS else encode(member) for key, member in value.items()
+            }
         if kind in _RECORDS:
             return self._record(value)
         for base in kind.__mro__:  # an unknown subclass is stored as its nearest known base
             if base in _TYPES:
-                tag, parts_of, _ = _TYPES[base]
-                return {_TAG: tag, _PARTS: encode(parts_of(value))}
+                tag, value_type = _TYPES[base]
+                return {_TAG: tag, _PARTS: encode(value_type.parts(value))}
         raise TypeError(f"a value of the type {kind.__name__} cannot be stored")
 
     def _record(self, record: Any) -> dict[str, Any]:
@@ -170,7 +137,7 @@ def _defaults(record: Any) -> list[tuple[str, Any]]:
 
 def loads(data: bytes, vault: VaultSecrets) -> Any:
     """Return what `dumps` was given. `vault` will decrypt its vault values. Raises ValueError, TypeError, KeyError."""
-    makers = {tag: make for tag, _, make in _TYPES.values()} | {"vault": partial(VaultText, secrets=vault)}
+    makers = makers_by_tag(_TYPES, vault)
     records = {tag: record for record, tag in _RECORDS.items()}
     fingerprints: list[object] = []
 

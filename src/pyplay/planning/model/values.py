@@ -5,11 +5,10 @@ from __future__ import annotations
 import datetime as dt
 from typing import Any, cast
 
+from pyplay.contract.value_types import JSON_SCALARS
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.unknowns.value import Unknown
-
-_SCALARS = frozenset({str, int, float, bool, type(None)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +27,7 @@ def to_stored(value: Any) -> Any:
         return Pending(value.reason, value.text)
     if is_map(value):
         return {
-            str.__str__(str(key)): member if member.__class__ in _SCALARS else to_stored(member)
+            str.__str__(str(key)): member if member.__class__ in JSON_SCALARS else to_stored(member)
             for key, member in value.items()
         }
     if isinstance(value, (list, tuple)):
