@@ -11,7 +11,7 @@ from pyplay.startup.dataclass import dataclass
 
 
 @dataclass(slots=True)
-class _Counts:
+class HostCounts:
     """The running counts of one host."""
 
     ok: int = 0
@@ -23,6 +23,7 @@ class _Counts:
     ignored: int = 0
 
     def frozen(self) -> HostStats:
+        """Return the counts as they are now."""
         return HostStats(**{name: getattr(self, name) for name in self.__slots__})
 
 
@@ -33,13 +34,13 @@ class Stats:
     `custom` holds the values of `set_stats`, keyed by host name, or by `_run` for the whole run.
     """
 
-    hosts: dict[str, _Counts] = field(default_factory=dict[str, _Counts])
+    hosts: dict[str, HostCounts] = field(default_factory=dict[str, HostCounts])
     custom: dict[str, dict[str, Any]] = field(default_factory=dict[str, dict[str, Any]])
 
-    def _counts_of(self, host: str) -> _Counts:
+    def _counts_of(self, host: str) -> HostCounts:
         counts = self.hosts.get(host)
         if counts is None:
-            counts = self.hosts[host] = _Counts()
+            counts = self.hosts[host] = HostCounts()
         return counts
 
     def ok(self, host: str, *, changed: bool = False) -> None:

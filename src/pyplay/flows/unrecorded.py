@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.playbook.action_table import traits_of
 from pyplay.run.patience import without_hanging
 
@@ -20,14 +21,12 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-class _ChangeWatch:
+class _ChangeWatch(ForwardingObserver):
     """An observer that forwards to `observer`, and notes whether a task has changed a resource."""
 
     def __init__(self, observer: Observer) -> None:
-        self._observer, self.has_changed = observer, False
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._observer, name)
+        super().__init__(observer)
+        self.has_changed = False
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         if result.changed and not result.check_mode and traits_of(task.resolved_action).may_manage:
@@ -39,7 +38,7 @@ class _ChangeWatch:
 def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Observer]:
     """Yield the observer to use in place of `observer`, and warn after the block if there is reason to."""
     watch = _ChangeWatch(observer)
-    yield cast("Observer", watch)
+    yield watch
     if watch.has_changed and (stack := _known_stack(project)):
         message = f"this run has changed resources of the stack {stack}, but the ledger has not recorded that"
         hint = (

@@ -11,6 +11,7 @@ from pyplay.contract.loop_progress import LoopProgress
 from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.engine.render import flattened
 from pyplay.engine.state import Phase
 from pyplay.resume.pending_files import PendingFiles
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import ItemResult, LoopStart, Round
     from pyplay.engine.batch import Batch
-    from pyplay.engine.context import Observer, RunContext
+    from pyplay.engine.context import RunContext
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.engine.state import HostState
@@ -60,7 +61,7 @@ class ProgressListener:
         """Called when the run has ended. `is_replaced` says that it has saved a checkpoint."""
 
 
-class ProgressJournal:
+class ProgressJournal(ForwardingObserver):
     """An observer of a plain run, which wraps the observer of `context`. It also keeps the pending handlers.
 
     Attributes:
@@ -78,6 +79,7 @@ class ProgressJournal:
     """
 
     def __init__(self, project: Project, playbooks: Sequence[LoadedPlaybook], context: RunContext) -> None:
+        super().__init__(context.observer)
         self.project, self.playbooks, self.context = project, playbooks, context
         self.entries: defaultdict[str, list[SentTask]] = defaultdict(list)
         self.plays: list[tuple[Play, Sequence[str]]] = []
@@ -97,13 +99,6 @@ class ProgressJournal:
         self._runs_earlier = project.request.run_pending_handlers or project.settings.run_pending_handlers
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
         self._begin_playbook(playbooks[0][0])
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self.context.observer, name)
-
-    def as_observer(self) -> Observer:
-        """Return this object, typed as an Observer."""
-        return cast("Observer", self)
 
     def attach(self, history: HistoryRecorder | None, applies: HandlersOfApplies | None) -> None:
         """Before the first play, connect a real run with the history and the ledger. A rehearsal has neither."""
@@ -222,9 +217,9 @@ class ProgressJournal:
             message = f"pending handlers cannot be stored: {error}"
             self.context.reporter.warn(Diagnostic("pending-handler", message, severity=Severity.WARNING))
 
-    def batch_made(self, batch: Batch) -> None:
+    def batch_made(self, batch: object) -> None:
         """Remember the batch."""
-        self.batch = batch
+        self.batch = batch = cast("Batch", batch)
         self.batched.update(batch.hosts)
         self._batch_count += 1
         if self.history is not None:

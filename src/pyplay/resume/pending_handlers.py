@@ -10,8 +10,9 @@ address.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING
 
+from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.engine.state import Phase
 from pyplay.playbook.addresses import stable_address
 from pyplay.playbook.model import Play, Task
@@ -43,7 +44,7 @@ def name_key(name: object, role: str = "") -> str:
     return name_digest(f"{role} : {name}")
 
 
-class PendingHandlers:
+class PendingHandlers(ForwardingObserver):
     """An observer that wraps `observer`, and notifies the handlers left over from an earlier run.
 
     `earlier` holds those handlers by host. `save` is called with the hosts whose pending handlers have changed, and
@@ -58,7 +59,8 @@ class PendingHandlers:
         *,
         on_run: Callable[[str, Task], None] | None = None,
     ) -> None:
-        self._observer, self._save, self._on_run = observer, save, on_run
+        super().__init__(observer)
+        self._save, self._on_run = save, on_run
         self._including: dict[str, Task] = {}  # by host, the handler whose included tasks are running
         self._run_once_hosts: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
         # Handlers from earlier runs that this run has not notified yet.
@@ -70,13 +72,6 @@ class PendingHandlers:
         self._address = ""  # the address of the task whose result is being processed
         for host, handlers in earlier.items():
             self.carry_over(host, handlers)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._observer, name)
-
-    def as_observer(self) -> Observer:
-        """Return this object, typed as an Observer."""
-        return cast("Observer", self)
 
     def of(self, host: str) -> Mapping[str, str]:
         """Return the pending handlers of `host`."""

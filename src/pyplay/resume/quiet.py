@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.engine.announcer import Announcer
+from pyplay.engine.stats import HostCounts, Stats
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Container, Sequence
 
     from pyplay.contract.messages import ItemResult, TaskResult
-    from pyplay.engine.announcer import Announcer
-    from pyplay.engine.stats import Stats
-
-_COUNTERS = frozenset(("ok", "ignored", "failed", "rescued", "unreachable", "skipped"))
+    from pyplay.playbook.model import Task
 
 
-class QuietReporter:
-    """Wraps `announcer`. A task's banner is held back until there is something to show under it.
+class QuietReporter(Announcer):
+    """Takes the place of `announcer`. A task's banner is held back until there is something to show under it.
 
     `replayed` holds the pairs (host, task id) whose latest result was replayed.
     """
@@ -23,16 +23,14 @@ class QuietReporter:
     def __init__(
         self, announcer: Announcer, replayed: Container[tuple[str, int]], is_live: Callable[[str], bool]
     ) -> None:
-        self._announcer, self._replayed, self._is_live = announcer, replayed, is_live
+        super().__init__(announcer._reporter, announcer._tasks, detailed=announcer._detailed)  # noqa: SLF001  # its base
+        self._replayed, self._is_live = replayed, is_live
         self._banner: tuple[int, dict[str, Any]] | None = None
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._announcer, name)
 
     def _show_banner(self, task_id: int) -> None:
         if self._banner is not None and self._banner[0] == task_id:
             fields, self._banner = self._banner[1], None
-            self._announcer.task_started(task_id, **fields)
+            super().task_started(task_id, **fields)
 
     def _shows(self, host: str, task_id: int) -> bool:
         if (host, task_id) in self._replayed:
@@ -50,55 +48,57 @@ class QuietReporter:
     def task_runs(self, task_id: int, hosts: Sequence[str]) -> None:
         """Announce that `hosts` really run the task."""
         self._show_banner(task_id)
-        self._announcer.task_sent(task_id, hosts)
+        super().task_sent(task_id, hosts)
 
     def item_ended(self, item: ItemResult, *, action: str) -> None:
         """Announce an item that this run has run."""
         if self._shows(item.host, item.task_id):
-            self._announcer.item_ended(item, action=action)
+            super().item_ended(item, action=action)
 
     def host_ended(self, result: TaskResult, *, action: str) -> None:
         """Announce a result that was not replayed."""
         if self._shows(result.host, result.task_id):
-            self._announcer.host_ended(result, action=action)
+            super().host_ended(result, action=action)
 
     def include_resolved(self, result: TaskResult, *, action: str) -> None:
         """Announce an include that was not replayed."""
         if self._shows(result.host, result.task_id):
-            self._announcer.include_resolved(result, action=action)
+            super().include_resolved(result, action=action)
 
     def included(self, path: str, hosts: Sequence[str], label: Any, task_id: int = 0) -> None:
         """Announce an included file for the hosts that did not replay the include."""
         if shown := [host for host in hosts if self._shows(host, task_id)]:
-            self._announcer.included(path, shown, label, task_id)
+            super().included(path, shown, label, task_id)
 
-    def notified(self, task_id: int, host: str, *handlers: Any) -> None:
+    def notified(self, task_id: int, host: str, handlers: Sequence[Task], withdrawn: Sequence[Task] = ()) -> None:
         """Announce a notification that was not replayed."""
         if (host, task_id) not in self._replayed:
-            self._announcer.notified(task_id, host, *handlers)
+            super().notified(task_id, host, handlers, withdrawn)
 
     def meta_acted(self, action: str, hosts: Sequence[str], task_id: int = 0) -> None:
         """Announce a meta action, unless it concerns only hosts that are still being replayed."""
         if not hosts or any(map(self._is_live, hosts)):
             self._show_banner(task_id)
-            self._announcer.meta_acted(action, hosts, task_id)
+            super().meta_acted(action, hosts, task_id)
 
 
-class QuietStats:
-    """Wraps `stats`, and does not count for the hosts that are muted."""
+class QuietStats(Stats):
+    """Counts into `stats`, except for the hosts that are muted."""
 
     def __init__(self, stats: Stats) -> None:
-        self._stats, self._muted = stats, set[str]()
+        self.hosts, self.custom = stats.hosts, stats.custom
+        self._muted = set[str]()
 
     def mute(self, host: str, *, is_muted: bool) -> None:
         """Say whether the following results of `host` are left out."""
-        (self._muted.add if is_muted else self._muted.discard)(host)
+        if is_muted:
+            self._muted.add(host)
+        else:
+            self._muted.discard(host)
 
-    def __getattr__(self, name: str) -> Any:
-        attribute = getattr(self._stats, name)
+    def interrupted(self, host: str, *, changed: bool = False) -> None:
+        """List `host` in the recap, even if it was only replayed so far."""
+        super()._counts_of(host).changed += changed
 
-        def count(host: str, **options: Any) -> None:
-            if host not in self._muted:
-                attribute(host, **options)
-
-        return count if name in _COUNTERS else attribute
+    def _counts_of(self, host: str) -> HostCounts:
+        return HostCounts() if host in self._muted else super()._counts_of(host)

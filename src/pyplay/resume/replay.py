@@ -33,15 +33,13 @@ from pyplay.templating.syntax import is_template
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.contract.executor import Executor
+    from pyplay.contract.executor import Executor, StoppedTask
     from pyplay.contract.loop_progress import LoopProgress
     from pyplay.contract.messages import Round
-    from pyplay.engine.announcer import Announcer
     from pyplay.engine.batch import Batch
     from pyplay.engine.context import RunContext
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
-    from pyplay.engine.stats import Stats
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play
     from pyplay.resume.cursor import Revision
@@ -118,16 +116,11 @@ class Replay(ProgressJournal):
         self._replayed: set[tuple[str, int]] = set()  # by host and task id, unless the task has run since
         self._reporter = QuietReporter(context.reporter, self._replayed, self._is_live)
         self._stats = QuietStats(context.stats)
+        self.context = replace(context, reporter=self._reporter)
 
     def engine_context(self) -> RunContext:
         """Return the context in which the engine replays the checkpoint, and neither shows nor counts that."""
-        return replace(
-            self.context,
-            observer=self.as_observer(),
-            pool=cast("Executor", self._pool),
-            reporter=cast("Announcer", self._reporter),
-            stats=cast("Stats", self._stats),
-        )
+        return replace(self.context, observer=self, pool=self._pool, stats=self._stats)
 
     def waiting_hosts(self) -> set[str]:
         """Return the hosts that have not become live."""
@@ -190,10 +183,10 @@ class Replay(ProgressJournal):
         """Keep the order of the stopped run, and with it the batches. A host that is gone keeps its place."""
         return super().host_order(play, list(dict.fromkeys([*self.orders.get(play.address, ()), *hosts])))
 
-    def batch_made(self, batch: Batch) -> None:
+    def batch_made(self, batch: object) -> None:
         """Take the held hosts out of the batch that have nothing left to replay."""
         super().batch_made(batch)
-        for host in filter(self.is_held, batch.hosts):
+        for host in filter(self.is_held, cast("Batch", batch).hosts):
             if host in self._left or (self._cursor(host).stop and not self._cursor(host).steps):
                 self._leave(host)
 
@@ -494,8 +487,23 @@ class _AnsweringPool:
         self.revisers: dict[tuple[str, int], Reviser] = {}
         self._given: dict[int, TaskResult] = {}  # by id
 
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._pool, name)
+    def define(self, tasks: Sequence[Task]) -> None:
+        self._pool.define(tasks)
+
+    def dispatch(self, work: Round) -> None:
+        self._pool.dispatch(work)
+
+    def release(self, hosts: Iterable[str]) -> None:
+        self._pool.release(hosts)
+
+    def reset_connection(self, host: str) -> None:
+        self._pool.reset_connection(host)
+
+    def cancel(self) -> Sequence[StoppedTask]:
+        return self._pool.cancel()
+
+    def close(self) -> None:
+        self._pool.close()
 
     @property
     def has_answers(self) -> bool:

@@ -34,7 +34,7 @@ def tracked(
 
     journal = ProgressJournal(project, playbooks, context)
     with concluding(journal, console, applies):
-        yield replace(context, observer=journal.as_observer())
+        yield replace(context, observer=journal)
 
 
 @contextmanager

@@ -91,7 +91,7 @@ def apply_plan(
                     playbooks,
                     project.caller.zygote,
                     mode=ReadLoggingMode(mode) if recording else mode,
-                    observer=pending.as_observer(),
+                    observer=pending,
                     observing=recording.recorder.observing if recording else nullcontext,
                     tracking=pending.tracking,
                 )

@@ -6,6 +6,7 @@ write a file that the lookup reads.
 
 from __future__ import annotations
 
+import functools
 import posixpath
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
@@ -13,6 +14,7 @@ from typing import Any
 from pyplay.planning.model.forecast import OPAQUE, Forecast
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list
+from pyplay.templating.marks import is_lazy
 from pyplay.templating.unknowns.value import Unknown, unknown_in
 
 _READ_NAMED_FILES = frozenset({"file", "ini", "csvfile", "unvault"})
@@ -37,13 +39,19 @@ class PlannedLookups(Mapping[str, "Callable[..., Any]"]):
 
 
 class _PlannedLookup:
-    __slots__ = ("_controller", "_lookup", "_name")
-
     def __init__(self, name: str, lookup: Callable[..., Any], controller: Callable[[], Forecast]) -> None:
+        functools.update_wrapper(self, lookup)
         self._name, self._lookup, self._controller = name, lookup, controller
 
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._lookup, name)
+    @property
+    def pyplay_lazy(self) -> bool:
+        """Whether the lookup accepts undefined values. See `marks.lazy`."""
+        return is_lazy(self._lookup)
+
+    @property
+    def definitions(self) -> Any:
+        """The options that the lookup documents, or None if it is built in."""
+        return getattr(self._lookup, "definitions", None)
 
     def __call__(self, terms: Any, *args: Any, **options: Any) -> Any:
         # These lookups pass unknown terms through. Only a term that may be a list makes the number of items unknown.

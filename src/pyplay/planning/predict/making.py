@@ -82,7 +82,7 @@ def _run_planning(
             playbooks,
             project.caller.zygote,
             mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
-            observer=PendingNotifications(planner, owed).as_observer(),
+            observer=PendingNotifications(planner, owed),
             observing=tracker.observing if tracker else nullcontext,
         )
         if code == INTERRUPTED:

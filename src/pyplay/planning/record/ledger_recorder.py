@@ -10,9 +10,10 @@ import time
 from collections import Counter, defaultdict
 from contextlib import contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
@@ -62,7 +63,7 @@ class MachineTracker:
         """Yield an observer that passes results to both `observer` and this object. Flush when the block ends."""
         token = LOG.set(self._log)
         try:
-            yield cast("Observer", _CombinedObserver(observer, self))
+            yield _CombinedObserver(observer, self)
         finally:
             LOG.reset(token)
             self.flush()
@@ -292,14 +293,12 @@ class LedgerRecorder(MachineTracker):
                 yield replace(intent, entry=replace(entry, pending=True))
 
 
-class _CombinedObserver:
+class _CombinedObserver(ForwardingObserver):
     """An observer that forwards to `observer`, and also passes results to `ledger_tracker`."""
 
     def __init__(self, observer: Observer, ledger_tracker: MachineTracker) -> None:
-        self._observer, self._tracker = observer, ledger_tracker
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._observer, name)
+        super().__init__(observer)
+        self._tracker = ledger_tracker
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         if self._tracker.renewals is not None:

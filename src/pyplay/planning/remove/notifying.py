@@ -116,7 +116,7 @@ class PruneHandlers(Observer):
                 console,
                 [("", plays)],
                 mode=partial(plain_mode, recording.recorder.ledger_view),
-                observer=pending.as_observer(),
+                observer=pending,
                 observing=recording.recorder.observing,
                 tracking=self._without_tasks,
             )
