@@ -19,7 +19,7 @@ from pyplay.executor.preload import early_zygote
 from pyplay.executor.send_inputs import MAX_PICKLE_BYTES, pickle_inputs, send_inputs
 from pyplay.inventory.model import Inventory
 from pyplay.source.text import origin_of
-from pyplay.tasks.task_run import RunMode
+from pyplay.tasks.run_mode import RunMode
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -16,8 +16,8 @@ from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.client import RunnerClient
 from pyplay.shipping.frames import FrameKind, encode_frame
+from pyplay.shipping.module_call import PipelinePlace
 from pyplay.shipping.result import parse_result
-from pyplay.shipping.session import PipelinePlace
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.hosts.open_calls import OpenCalls
 
@@ -98,7 +98,7 @@ def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -
 def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str) -> None:
     async def go() -> None:
         async with started() as (client, session):
-            session._timer.cancel()
+            session._heartbeat.stop()
             line = f"touch began; {shell_wait('go')}; sleep 1.2"  # long enough to count as silence
             _, results = await start_pipeline(client, session, tmp_path, line)
             if controller == "gone":

@@ -14,7 +14,8 @@ from standins import SHEBANG
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import PyplayError, RunnerError
 from pyplay.shipping.client import MAX_RENEWALS, RunnerClient
-from pyplay.shipping.session import LIMITS, MAX_FRAMES_PER_SECOND, PipelinePlace, SessionLimits
+from pyplay.shipping.module_call import PipelinePlace
+from pyplay.shipping.session import LIMITS, MAX_FRAMES_PER_SECOND, SessionLimits
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -66,7 +66,7 @@ GENERAL = {
     "tasks/loops.py": "whether a loop's variable hides another",
     "tasks/hosts/option_sources.py": "the accessor itself",
     "contract/values.py": "the accessor itself",
-    "tasks/remote.py": "the program that the first line of a module names",
+    "tasks/destination_resolver.py": "the program that the first line of a module names",
 }
 """Files that read a variable by a computed name, and what that name is."""
 

@@ -23,7 +23,7 @@ from pyplay.shipping.search import ModuleSearch
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Coroutine
 
-    from pyplay.shipping.session import PipelinePlace
+    from pyplay.shipping.module_call import PipelinePlace
 
 LAB = os.environ.get("PYPLAY_LAB")
 LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.startup.dataclass import dataclass
-from pyplay.tasks.task_run import PLAIN_MODE, RunMode
+from pyplay.tasks.run_mode import PLAIN_MODE, RunMode
 
 if TYPE_CHECKING:
     from collections.abc import Callable

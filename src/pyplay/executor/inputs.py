@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
     from pyplay.source.shapes import Variables
     from pyplay.source.vault import VaultSecrets
-    from pyplay.tasks.task_run import RunMode
+    from pyplay.tasks.run_mode import RunMode
 
 
 @dataclass(slots=True, kw_only=True)

@@ -46,7 +46,7 @@ from pyplay.tasks.evaluate import Evaluator
 from pyplay.tasks.hosts.access import HostAccess
 from pyplay.tasks.lookahead.guard import run_without_suspending, running_ahead
 from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
-from pyplay.tasks.remote import TaskPlugins, TaskRemote
+from pyplay.tasks.remote import TaskRemote
 
 if TYPE_CHECKING:
     import socket
@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.playbook.model import Task
     from pyplay.tasks.context import RemoteRequest
+    from pyplay.tasks.remote import TaskPlugins
 
 _READ_SIZE = 1 << 18
 _BUG_EXIT_STATUS = 70

@@ -23,7 +23,7 @@ from pyplay.source import inputs as outside
 from pyplay.source import limits
 from pyplay.source.blocking import refuse_ahead
 from pyplay.tasks.evaluate import GuardedLookups
-from pyplay.tasks.task_run import RunMode
+from pyplay.tasks.run_mode import RunMode
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import ValueCodec
 from pyplay.variables.fact_cache import fact_cache

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
     from pyplay.run.runs import Tracking
-    from pyplay.tasks.task_run import RunMode
+    from pyplay.tasks.run_mode import RunMode
 
 
 def run(request: RunRequest, caller: Caller) -> int:

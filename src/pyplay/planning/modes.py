@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.tasks.task_run import RunMode
+    from pyplay.tasks.run_mode import RunMode
 
 
 def plain_mode(ledger_view: LedgerView | None = None) -> RunMode:

@@ -98,7 +98,7 @@ class Module:
 class Call:
     """One call of a module, from the arrival of its frame until its result is sent.
 
-    `shipping.session.PipelinePlace` explains `pipeline` and `follows`. `feed` holds the file content that waits to be
+    `PipelinePlace` explains `pipeline` and `follows`. `feed` holds the file content that waits to be
     written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL. `status` is
     the wait status of its child, once that has exited.
 

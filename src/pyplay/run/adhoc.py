@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import RunRequest
-    from pyplay.tasks.task_run import RunMode
+    from pyplay.tasks.run_mode import RunMode
 
 REFUSED_MODULES = frozenset({"import_playbook"})
 

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.run.callbacks import CallbackProcesses
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.tasks.task_run import RunMode
+    from pyplay.tasks.run_mode import RunMode
 
     Observing = Callable[[Observer], AbstractContextManager[Observer]]
     Tracking = Callable[[RunContext], AbstractContextManager[RunContext]]

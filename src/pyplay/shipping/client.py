@@ -19,6 +19,7 @@ from pyplay.connection.shells import command_line, with_arguments
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.remote.module_utils.scratch import places_in
 from pyplay.shipping.bytecode import BYTECODE
+from pyplay.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.shipping.interpreter import (
     CANDIDATES,
     explain_early_exit,
@@ -31,16 +32,9 @@ from pyplay.shipping.interpreter import (
     parse_hello,
 )
 from pyplay.shipping.login import describe_login
+from pyplay.shipping.module_call import CallHeld, ModuleCall, RunnerStale
 from pyplay.shipping.payload import runner_payload
-from pyplay.shipping.session import (
-    LIMITS,
-    MAX_ATTACHED_BLOB,
-    CallHeld,
-    ModuleCall,
-    RunnerSession,
-    RunnerStale,
-    SessionLimits,
-)
+from pyplay.shipping.session import LIMITS, RunnerSession, SessionLimits
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -49,9 +43,9 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, Connection
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.interpreter import Interpreter
+    from pyplay.shipping.module_call import Blob
     from pyplay.shipping.quota import Quota
     from pyplay.shipping.result import CallResult
-    from pyplay.shipping.session import Blob
     from pyplay.source.shapes import ModuleOptions
 
 START_TIMEOUT = 30.0

@@ -16,15 +16,17 @@ from typing import TYPE_CHECKING, cast
 
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, GREETING
+from pyplay.shipping.call_encoder import CallEncoder
 from pyplay.shipping.client import RunnerClient
 from pyplay.shipping.frames import FrameKind, encode_frame
 from pyplay.shipping.interpreter import Interpreter, explain_early_exit, interpreter_command, new_marker, parse_hello
+from pyplay.shipping.module_call import CallHeld, ModuleCall, PipelinePlace
 from pyplay.shipping.parts import REMOTE_DIRECTORY
 from pyplay.shipping.payload import runner_payload
-from pyplay.shipping.session import Blob, CallHeld, ModuleCall, PipelinePlace, RunnerSession
+from pyplay.shipping.session import RunnerSession
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Awaitable, Callable
 
     from pyplay.connection.base import CommandConnection, Completed
     from pyplay.shipping.result import CallResult
@@ -116,7 +118,8 @@ class _SingleSession(RunnerSession):
         self, execute: Callable[[bytes], Awaitable[bytes]], interpreter: Interpreter, host: str, address: str
     ) -> None:
         super().__init__(_BufferedProcess(execute), interpreter, host, address, login=None, compiled=False, rest=b"")
-        self._timer.cancel()
+        self._heartbeat.stop()
+        self._encoder = CallEncoder(compiled=False, watches_login=False, attaches_all=True)
         self._tasks[0].cancel()  # stop listening: nothing arrives before the call, and `send` listens again
         self._write(encode_frame(FrameKind.SETUP, 0, {"heartbeat": _WEEK}))
 
@@ -130,10 +133,6 @@ class _SingleSession(RunnerSession):
             return await answer
         finally:
             await self.close()
-
-    def _blobs_to_attach(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
-        del everything
-        return super()._blobs_to_attach(blobs, everything=True)
 
 
 @cache

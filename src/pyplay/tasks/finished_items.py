@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract.messages import Round
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.startup.dataclass import dataclass
-from pyplay.tasks.item_run import ItemOutcome
+from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.task_run import NO_GATE, TaskGate
 

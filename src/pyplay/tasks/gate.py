@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.module_call import ModuleCall
     from pyplay.shipping.result import CallResult
-    from pyplay.shipping.session import ModuleCall
     from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.hosts.connection_options import Destination
 

@@ -2,34 +2,31 @@
 
 The steps are: evaluate `when`, render the arguments, run the action, evaluate `changed_when` and `failed_when`, and
 repeat while `until` is false. The methods nest as `run` → `_run` (when) → `_attempts` (until) → `attempt` (timeout) →
-`_call` (arguments) → `_act`. A mode wraps these stages with the middleware that it passes to `run` (see `parts`).
+`_call` (arguments) → `ActionRunner`. A mode wraps these stages with middleware (see `parts`).
 """
 
 from __future__ import annotations
 
 import asyncio
-import traceback
-from dataclasses import field
-from functools import partial
 from typing import TYPE_CHECKING, Any, final
 
-from pyplay.actions.base import NO_JOB_KEY, NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused
-from pyplay.actions.registry import action_of
+from pyplay.actions.base import NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused
 from pyplay.contract import outcome
-from pyplay.contract.messages import IncludeCall, JobReport
 from pyplay.contract.values import add_notices, author_failure, explain, variable
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import TaskKind
 from pyplay.source.reads import check_user_written
-from pyplay.startup.dataclass import dataclass, replace
-from pyplay.tasks.arguments import module_defaults, render_action_name, render_apply, render_arguments
-from pyplay.tasks.background import JOB_START_SECONDS, background_of, start_job, wait_for_job
+from pyplay.startup.dataclass import replace
+from pyplay.tasks.action_runner import ActionRunner
+from pyplay.tasks.arguments import module_defaults, render_action_name, render_arguments
+from pyplay.tasks.background import background_of
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.delegate_vars import delegate_connection_vars, delegated_vars
-from pyplay.tasks.facts import FactStore, facts_as_variables, overruled_facts
 from pyplay.tasks.hosts.become_options import may_have_unknown_become
 from pyplay.tasks.hosts.option_sources import defined_names
+from pyplay.tasks.includes import INCLUDES, render_include
+from pyplay.tasks.interception import intercepted
+from pyplay.tasks.item_outcome import HaltError, ItemOutcome, unexpected_failure
 from pyplay.tasks.keywords import (
     address_of,
     attempts_of,
@@ -44,9 +41,8 @@ from pyplay.tasks.keywords import (
     timeout_of,
     without_omitted,
 )
-from pyplay.tasks.parts import NO_PARTS, ActionOptions, ItemParts, RunItem, chain, intercepted
-from pyplay.tasks.predictions import LACKS, unpredictable_message
-from pyplay.tasks.projections import TASK, projections, task_variable
+from pyplay.tasks.parts import NO_PARTS, ActionOptions, ItemParts, RunItem, chain
+from pyplay.tasks.projections import TASK
 from pyplay.tasks.touched import touched_by
 from pyplay.templating.syntax import is_template
 
@@ -54,88 +50,14 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.config.settings import Settings
-    from pyplay.contract.messages import JobState
     from pyplay.playbook.model import Play, Task
     from pyplay.shipping.call_status import CallStatus
     from pyplay.source.shapes import ModuleOptions, Result, Variables
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.gate import Gate
+    from pyplay.tasks.loop_state import LoopState
     from pyplay.templating.templar import Templar
-
-INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
-
-
-@dataclass(slots=True)
-class ItemOutcome:
-    """The outcome of one item: its result with Ansible's keys, and its requests to the controller."""
-
-    result: Result
-    private: bool = False
-    delegate: str | None = None
-    delegate_address: str | None = None
-    include: IncludeCall | None = None
-    notify: tuple[str, ...] = ()
-    diff: bool = False
-    action: str = ""  # full name of the module, for tasks that name it by a template
-    ignore_errors: bool = False
-    ignore_unreachable: bool = False
-    halts: bool = False  # the failure stops the host, with no rescue, always or handlers
-    was_cut_off: bool = False  # a lost connection, a lost Runner or the timeout has ended the item
-    was_reported: bool = False  # a stopped run has finished and reported the item
-    attachments: Any = None  # what the mode has recorded about the item
-    replaced_result: Result | None = None  # the action's own result, if an error in `until` replaced it
-    check_mode: bool = False
-    touched: Sequence[tuple[str, str]] = ()  # the kind and name of each resource that the item changed
-
-    def fail_condition(self, keyword: str, reason: str) -> None:
-        """Fail the item because the condition `keyword` cannot be evaluated. A failed item includes nothing."""
-        outcome.fail_condition(self.result, keyword, reason)
-        self.include = None
-
-
-class HaltError(Exception):
-    """Raised by middleware inside an attempt to stop the host. `result` says why."""
-
-    def __init__(self, result: Result) -> None:
-        self.result = result
-        super().__init__(result["msg"])
-
-
-def unexpected_failure(error: Exception) -> Result:
-    """Return the result of a task that raised `error`, which no code expected. Call it while handling `error`."""
-    return outcome.failure(f"Task failed: unexpected {type(error).__name__}: {error}", exception=traceback.format_exc())
-
-
-def merge_outcomes(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
-    """Merge the display and notification fields of `outcomes`. The last delegate is the one shown."""
-    delegated = next((item_outcome for item_outcome in reversed(outcomes) if item_outcome.delegate), None)
-    return ItemOutcome(
-        {},
-        private=any(item_outcome.private for item_outcome in outcomes),
-        delegate=delegated.delegate if delegated else None,
-        delegate_address=delegated.delegate_address if delegated else None,
-        notify=tuple(name for item_outcome in outcomes for name in item_outcome.notify),
-        diff=any(item_outcome.diff for item_outcome in outcomes),
-        halts=any(item_outcome.halts for item_outcome in outcomes),
-    )
-
-
-@dataclass(slots=True)
-class LoopState:
-    """The state that the items of one task on one host pass on to later items."""
-
-    overlay: dict[str, Any] = field(default_factory=dict[str, Any])
-    store: FactStore = field(default_factory=FactStore)
-    # by host, the error of an earlier item that could not reach that host
-    lost: dict[str, HostUnreachable] = field(default_factory=dict[str, HostUnreachable])
-    # the results of earlier items; kept only if the task reads `_task`
-    item_results: list[dict[str, Any]] | None = None
-
-    def keep_results(self) -> list[dict[str, Any]]:
-        """Start keeping the results of items for `_task`, and return the list to append them to."""
-        self.item_results = []
-        return self.item_results
 
 
 @final
@@ -264,7 +186,8 @@ class ItemRun:
         if self.context.needs_value_check(task):
             await evaluate(check_values, templar, task)
         if task.kind in INCLUDES:
-            return await self._include(templar)
+            result, self.outcome.include = await render_include(self.context, task, templar, self.item_vars)
+            return result
         if is_template(task.action):
             task, self._named_by_data = await evaluate(render_action_name, task, templar, self.context.names)
             self.task = task
@@ -293,18 +216,6 @@ class ItemRun:
             return error
         return None
 
-    async def _include(self, templar: Templar) -> Result:
-        args = await self.context.evaluator.run(render_arguments, self.task, templar, self.context.names)
-        if _has_null_file(args):
-            condition = _empty_string_condition(self.task.when)
-            if condition is not None:
-                return outcome.skipped(condition)
-        apply = await self.context.evaluator.run(render_apply, self.task, templar) if self.task.apply else None
-        self.outcome.include = IncludeCall(
-            args=args, item_vars=dict(self.item_vars), vars=dict(self.task.vars), apply=apply
-        )
-        return {"changed": False, "failed": False}
-
     async def _attempts(self, attempts: int) -> Result:
         """Run the action up to `attempts` times, until it succeeds or `until` holds."""
         attempt, quota = 0, self.context.quota_of(self.host)
@@ -321,12 +232,7 @@ class ItemRun:
             if done or attempts == 1:
                 return result
             if attempt == attempts:
-                # failed_when has already decided whether it failed
-                if self.task.failed_when and not result.get("skipped"):
-                    return {**result, "attempts": attempts - 1}
-                explained = result.get("msg") or "_ansible_verbose_always" in result  # debug shows only its output
-                message = {} if explained else {"msg": _until_message(self.task.until, attempts - 1)}
-                return {**result, "failed": True, "attempts": attempts - 1, **message}
+                return _out_of_retries(self.task, result, attempts - 1)
             if not result.get("ansible_facts"):  # facts stay, but the next attempt replaces everything else
                 quota.give_back(quota.used - used_before)
             retried = {**result, "retries": attempts - 1}
@@ -378,16 +284,7 @@ class ItemRun:
 
     def expose_result(self, result: Result) -> None:
         """Make the result visible to until, changed_when, labels, and the items after this one."""
-        overlay = self.loop_state.overlay
-        if self._register:
-            overlay[self._register] = self.visible(result)
-        elif TASK in overlay:  # until there is a result, these names have their values from before the task
-            overlay.update(projections(self.task))
-        if TASK in overlay and (predicted := self._parts.conditions.prediction(result)) is not None:
-            overlay[TASK] = predicted.derived(members={"result": predicted})
-        elif TASK in overlay:
-            earlier = self.loop_state.item_results
-            overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
+        self.loop_state.expose(self.task, self._register, result, self._parts.conditions.prediction(result))
 
     async def attempt(self) -> tuple[Result, bool]:
         """Run the action once.
@@ -503,36 +400,14 @@ class ItemRun:
             render=evaluate,
             explains_failures=context.options.explains_failures,
         )
-        answer = await chain(self._parts.around_action, partial(self._act, background))(call)
+        runner = ActionRunner(context, background, self._expects_failure, private=self.outcome.private)
+        answer = await chain(self._parts.around_action, runner.run)(call)
         self._hide_if_asked(answer)
         result = outcome.add_standard_keys(answer)
         if not keeps_invocation:
             result.pop("invocation", None)
-        await self._take_facts(call, result, self.unexpected_facts)
+        self.facts_owner = await self.loop_state.take_facts(context, call, result, self.unexpected_facts)
         return result
-
-    async def _act(self, background: Background | None, call: ActionCall) -> Result:
-        """Run the action and return its raw result. For an async task with `poll`, wait for the job."""
-        action = self._act_in_check_mode if call.check_mode else action_of(call.task.resolved_action)
-        if background is None:
-            return await action(call)
-        answer = await start_job(action(call), background.seconds + JOB_START_SECONDS)
-        if not answer.pop(NO_JOB_KEY, False) and background.poll and not answer.get("failed"):
-            answer = await wait_for_job(call.remote, answer, background, self.context.sleep, self._report_job)
-        return answer
-
-    async def _act_in_check_mode(self, call: ActionCall) -> Result:
-        """Run the action in check mode, allowing for objects that earlier tasks would have created."""
-        module, predictions = call.task.resolved_action, self.context.predictions
-        try:
-            answer = await action_of(module)(call)
-        except BecomeError as error:
-            if not (error.no_such_user and predictions.may_exist(self.target, "user", error.user)):
-                raise
-            answer = {"skipped": True, "msg": unpredictable_message("user", error.user)}
-        if LACKS in answer and await self._expects_failure(answer):
-            del answer[LACKS]
-        return predictions.adjust_result(self.target, module, call.args, answer)
 
     async def _expects_failure(self, answer: Result) -> bool:
         """Whether the task's own `failed_when` accepts the failed `answer`."""
@@ -564,65 +439,24 @@ class ItemRun:
         adjust = self._parts.action_options
         return asked if adjust is None else adjust(templar, asked)
 
-    def _report_job(self, state: JobState, status: Mapping[str, Any]) -> None:
-        """Report the status of the async job to the controller."""
-        self.context.emit(
-            JobReport(
-                host=self.host,
-                task_id=self.task.id,
-                state=state,
-                job="None" if self.outcome.private else str(status.get("ansible_job_id")),
-                started=bool(status.get("started")),
-                finished=bool(status.get("finished")),
-                result=None if self.outcome.private else outcome.add_standard_keys(dict(status)),
-            )
-        )
-
     def _check_background(self, background: Background | None) -> None:
         if background is not None and not traits_of(self.task.resolved_action).may_run_in_background:
             raise ActionFailed(f"{self.task.action} does not support async, because part of it runs on the controller")
-
-    async def _take_facts(self, call: ActionCall, result: Result, unexpected: set[str]) -> None:
-        """Store the facts in `result`, and make them visible to later loop items.
-
-        `unexpected` names the facts that are mentioned neither in the module's code nor in the task.
-        """
-        task, store = self.task, self.loop_state.store
-        evaluate = self.context.evaluator.run
-        delegated = call.delegate and await evaluate(flag, call.templar, task.delegate_facts, "delegate_facts")
-        store.merge(call.store)
-        owner = self.facts_owner = call.delegate if call.delegate and delegated else self.host
-        facts = store.take(result, task, owner)
-        if facts and (unexpected := unexpected & facts.keys()):
-            store.mark_unexpected(unexpected, owner)
-        if facts and not delegated:  # as in ansible-core, even if the delegate is the host itself
-            injects = self.context.settings.inject_facts_as_vars
-            host_templar = partial(self.context.variables.templar, self.host, self.play, task)
-            variables = facts_as_variables(facts, task, call.templar, lambda: host_templar().scope, injects=injects)
-            for name in overruled_facts(unexpected, host_templar().scope, result) if unexpected and injects else ():
-                variables.pop(name, None)
-            self.loop_state.overlay.update(variables)
-
-
-def _has_null_file(args: ModuleOptions) -> bool:
-    """Whether the arguments of an include name a file that is null."""
-    return any(name in args and args[name] is None for name in ("_raw_params", "file"))
-
-
-def _empty_string_condition(conditions: Sequence[Any]) -> Any:
-    """Return the first condition that compares with the empty string, or None.
-
-    `when: file != ""` was the documented way to skip an include if first_found found no file. Up to 2.18, first_found
-    returned an empty string in that case. Later versions return null, so the condition is true although the include
-    should be skipped.
-    """
-    return next((text for text in conditions if isinstance(text, str) and ("''" in text or '""' in text)), None)
 
 
 def _keeps_invocation(templar: Templar, settings: Settings) -> bool:
     """Whether results keep the module's arguments in `invocation`. A variable can override the setting per host."""
     override = variable(templar, "ansible_inject_invocation")
     return settings.inject_invocation if override is None else flag(templar, override, "ansible_inject_invocation")
+
+
+def _out_of_retries(task: Task, result: Result, retries: int) -> Result:
+    """Return the result of an item whose last attempt has given `result`, and was no success either."""
+    if task.failed_when and not result.get("skipped"):  # that has already decided whether it failed
+        return {**result, "attempts": retries}
+    explained = result.get("msg") or "_ansible_verbose_always" in result  # debug shows only its output
+    message = {} if explained else {"msg": _until_message(task.until, retries)}
+    return {**result, "failed": True, "attempts": retries, **message}
 
 
 def _until_message(until: Sequence[Any], attempts: int) -> str:

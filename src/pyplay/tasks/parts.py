@@ -2,14 +2,14 @@
 
 Most parts are *middleware*: a coroutine function that takes `proceed` and the arguments of one stage of an item. It may
 act before and after `await proceed(...)`, change the arguments or the result, or do the stage's work itself.
+For example, a plan uses `around_call` to probe the host in place of changing it.
 """
 
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec, TypeAlias, TypeVar, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec, TypeAlias, TypeVar
 
-from pyplay.actions.base import ObservedRemote
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.keywords import FalseCondition, first_false
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
     from typing import Concatenate
 
-    from pyplay.actions.base import ActionCall, Remote
+    from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import ModuleOptions, Result, ResultView
     from pyplay.tasks.background import Background
     from pyplay.tasks.remote import TaskRemote
@@ -35,7 +35,11 @@ CallMiddleware: TypeAlias = "Callable[[SendCall, RemoteCall], Awaitable[Result]]
 FindUnchanged: TypeAlias = "Callable[[TaskRemote, str, Sequence[ModuleOptions]], Awaitable[Mapping[int, object]]]"
 
 PREFETCHED = "prefetched"
-"""The option of a call that holds what `ItemParts.find_unchanged` has found for it."""
+"""The keyword that carries a call's prefetched host state.
+
+A recursive `copy` asks the host about all its files at once (`ItemParts.find_unchanged`). The call for a file that is
+already right then carries that answer, so that middleware need not ask again.
+"""
 
 
 class Conditions:
@@ -116,38 +120,3 @@ def chain(middleware: Sequence[Callable[Concatenate[Callable[P, T], P], T]], las
     for each in middleware[::-1]:
         last = partial(each, last)
     return last
-
-
-class InterceptedRemote:
-    """A proxy for the remote `plain`, whose module calls go through middleware."""
-
-    def __init__(self, plain: Remote, middleware: Sequence[CallMiddleware]) -> None:
-        self.plain, self._send = cast("TaskRemote", plain), chain(middleware, RemoteCall.send)
-
-    def module(self, name: str, args: ModuleOptions, **options: Any) -> Awaitable[Result]:
-        """Call a module, as `Remote.module` does."""
-        return self._send(RemoteCall(self.plain, name, args, options))
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self.plain, name)
-
-
-class _Observed(InterceptedRemote, ObservedRemote):
-    def __init__(self, plain: Remote, middleware: Sequence[CallMiddleware], find: FindUnchanged | None) -> None:
-        super().__init__(plain, middleware)
-        self._find, self._found = find, dict[int, object]()
-
-    async def prefetch(self, name: str, calls: Sequence[ModuleOptions]) -> None:
-        if self._find is not None and calls:
-            found = await self._find(self.plain, name, calls)
-            self._found.update(found)
-
-    def module(self, name: str, args: ModuleOptions, **options: Any) -> Awaitable[Result]:
-        if id(args) in self._found:
-            options[PREFETCHED] = self._found.pop(id(args))
-        return self._send(RemoteCall(self.plain, name, args, options))
-
-
-def intercepted(remote: Remote, *middleware: CallMiddleware, find_unchanged: FindUnchanged | None = None) -> Remote:
-    """Return `remote` as an `ObservedRemote`, with its module calls going through `middleware`."""
-    return cast("Remote", _Observed(remote, middleware, find_unchanged)) if middleware else remote

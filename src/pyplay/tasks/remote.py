@@ -9,36 +9,29 @@ A *Runner* is the Python process on the host that runs modules. A *destination* 
 from __future__ import annotations
 
 import asyncio
-import datetime as dt
-from collections.abc import Mapping
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.connection.base import DEFAULT_SHELL, CommandConnection, Completed
 from pyplay.connection.kinds import DEVICE_ACTIONS
 from pyplay.connection.peer import Peer, host_key_of
-from pyplay.contract.hints import add_become_hint
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import AuthorError, PlaybookError, PyplayError, RunnerEnded, RunnerError
+from pyplay.diagnostics.errors import AuthorError, PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState, CallStatus
-from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.quota import cost_of
-from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
-from pyplay.shipping.sanitizer import add_deprecators, limit_facts
-from pyplay.source.blocking import refuse_ahead, without_blocking
+from pyplay.shipping.sanitizer import add_deprecators
+from pyplay.source.blocking import refuse_ahead
 from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
-from pyplay.source.shapes import is_map
-from pyplay.source.text import may_be_evaluated, origin_of
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.call_secrets import learn_from_arguments, learn_from_result, learn_url_logins
-from pyplay.tasks.hosts import option_sources
+from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_become
+from pyplay.tasks.call_secrets import learn_url_logins
+from pyplay.tasks.destination_resolver import DestinationResolver
 from pyplay.tasks.hosts.departures import blocking_users
-from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
-from pyplay.tasks.keywords import environment_of
+from pyplay.tasks.hosts.option_sources import RoutePlugins
+from pyplay.tasks.module_arguments import arguments_for_host, for_json, internal_arguments
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping
     from contextlib import AbstractContextManager
 
     from pyplay.actions.base import Action, ActionCall
@@ -48,6 +41,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.quota import Quota
+    from pyplay.shipping.result import CallResult
     from pyplay.shipping.search import ModuleFile
     from pyplay.source.shapes import JsonObject, ModuleOptions, Result
     from pyplay.tasks.background import Background
@@ -55,12 +49,8 @@ if TYPE_CHECKING:
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
     from pyplay.tasks.live_output import LiveOutput
-    from pyplay.templating.templar import Templar
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
-_OPEN_FILES = "ansible_python_module_rlimit_nofile"
-_USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
-_MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
 
 
 class Examiner(Protocol):
@@ -116,13 +106,10 @@ class TaskRemote:
     ) -> None:
         self._plugins, self._secrets = plugins, request.templar.environment.secrets
         self._request, self._context, self._access = request, context, access
-        self._destination: Destination | None = None
+        self._resolver = DestinationResolver(request, context, plugins)
         self._device: Device | None = None
         self._answered: tuple[Destination, RunnerClient]  # of the last call that has returned
-        self._environment: dict[str, str] = {}
-        self._open_files = 0  # the modules' limit on open files, or 0 to keep that of the host
         self._lost = request.lost
-        self._connect_timeout: float | None = None  # overrides the connection's timeout after `reset`
 
     async def module(
         self,
@@ -138,9 +125,13 @@ class TaskRemote:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         if not traits_of(name).name and (device := await self.device()) and (file := device.module_file(name)):
             terms = examiner(self.build(name), self._access.builder)[1] if examiner else None
-            return await device.run(file, self._for_device(file, args, check_mode=check_mode), main=main, terms=terms)
+            self._check_lost()
+            internal = internal_arguments(
+                file.name, self._request, self._context, self.destination, check_mode=check_mode
+            )
+            return await device.run(file, for_json(args) | internal, main=main, terms=terms)
         module = self.build(name, is_carrier=examiner is not None and name == _CARRIER)
-        destination = await self._prepare()
+        destination = await self._resolver.resolve()
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
         if live := self._live_output() if runs_command else None:
@@ -153,16 +144,17 @@ class TaskRemote:
         gate.before_call(module, destination, args)
         runner = await self._access.connections.runner(destination, self._request.owner)
         await self._close_blocking_runners(module.name, args, destination)
-        module_args = self._for_host(module, args, destination, check_mode=check_mode)
+        internal = internal_arguments(module.name, self._request, self._context, destination, check_mode=check_mode)
+        module_args = arguments_for_host(module, args, internal, self._request, self._resolver.open_files)
         interpreters = (
-            await self._context.evaluator.run(self._interpreters, module, destination.connection.kind)
+            await self._context.evaluator.run(self._resolver.interpreters, module, destination.connection.kind)
             if module.shebang_program
             else None
         )
         background = self._request.background if main else None
         job = background.job() if background is not None else None
         if job is not None:
-            self._access.job_facts[job.jid] = self._fact_rule(name, module, args)
+            self._access.job_facts[job.jid] = fact_rule(self._request, self._access, name, module, args)
             self._access.calls.note_job(self._request.owner, self._request.task.id)
         call = runner.prepare(
             module,
@@ -170,7 +162,7 @@ class TaskRemote:
             blobs=blobs,
             sink=sink,
             on_line=live.take_message if live else None,
-            environment=self._environment,
+            environment=self._resolver.environment,
             interpreters=interpreters,
             job=job,
             terms=terms,
@@ -191,37 +183,16 @@ class TaskRemote:
         except RunnerEnded as error:
             raise await self._diagnose_ended_runner(error, destination) from error
         call.status.result = None  # only an interrupt needs it, and the status outlives the call
-        result = await self._parse(answer)
+        result = await parse_answer(answer, self._secrets, self._context.evaluator)
         if "ansible_facts" in result:
-            self._check_facts(result, self._fact_rule(name, module, args))
+            check_facts(self._request, result, fact_rule(self._request, self._access, name, module, args))
         if "deprecations" in result:
             prefix = "" if "." in name else BUILTIN_PREFIX if module.builtin else LEGACY_PREFIX
             add_deprecators(result["deprecations"], prefix + name)
-        _add_hint(result, destination)
-        self._note_interpreter(result, runner, destination)
+        suggest_become(result, destination)
+        note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result
-
-    def _for_host(
-        self, module: BuiltModule, args: ModuleOptions, destination: Destination, *, check_mode: bool | None
-    ) -> dict[str, Any]:
-        """Return `args` as they are sent, with the internal arguments."""
-        module_args = _for_json(args)
-        secrets = learn_from_arguments(self._secrets, module_args, module.secret_options)
-        module_args |= self._internal_arguments(module.name, destination, check_mode=check_mode)
-        if module.builtin:
-            module_args["_ansible_inject_invocation"] = self._request.keeps_invocation
-        if self._open_files and module.style in ("pyplay", "python"):
-            module_args["_ansible_rlimit_nofile"] = self._open_files
-        if module.style in ("python", "pyplay"):
-            module_args["_ansible_secrets"] = secrets  # to be left out of the host's log
-        return module_args
-
-    def _check_facts(self, result: Result, rule: FactRule) -> None:
-        """Remove the facts that `rule` does not allow, and note those that it does not expect."""
-        limit_facts(result, rule.allowed)
-        if is_map(facts := result["ansible_facts"]):
-            self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
 
     def _live_output(self) -> LiveOutput | None:
         """Return what shows the output of a command while it runs, or None if it is not shown. Raises NotAhead."""
@@ -250,46 +221,19 @@ class TaskRemote:
 
     async def reach(self) -> Peer:
         """Connect without sending a call, and return the peer. Raises HostUnreachable."""
-        options = (await self._prepare()).connection
+        options = (await self._resolver.resolve()).connection
         return Peer(options, host_key_of(await self._access.connections.connection(options, self._request.owner)))
 
     async def start_runner(self) -> None:
         """Make the host ready for a call, without sending one. Raises HostUnreachable, BecomeError, RunnerError."""
-        destination = await self._prepare()
+        destination = await self._resolver.resolve()
         self._check_lost()
         await self._access.connections.runner(destination, self._request.owner)
 
     async def accept(self, answer: CallResult) -> Result:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
         self.quota.take(cost_of(answer.stdout) + cost_of(answer.stderr))
-        return await self._parse(answer)
-
-    async def _parse(self, answer: CallResult) -> Result:
-        if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
-            return await self._context.evaluator.in_thread(self._read_result, answer)
-        return self._read_result(answer)
-
-    def _read_result(self, answer: CallResult) -> Result:
-        result = parse_result(answer)
-        learn_from_result(self._secrets, result)
-        return result
-
-    def _fact_rule(self, called_as: str, module: BuiltModule, args: ModuleOptions) -> FactRule:
-        """Return the rule that says which facts a call may return.
-
-        If data from the host chose the module, the rule is strict. Otherwise, a host could choose a module that is
-        allowed to return more facts.
-        """
-        name = module.name.rpartition(".")[2]
-        detects = traits_of(self._request.task.resolved_action).detects
-        if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # the name came from host data
-            # `package` and `service` call setup to detect the host's manager
-            return FactRule(traits_of(name).facts) if name == "setup" else FactRule()
-        if not module.builtin:
-            return third_party_rule(module, self._request.task.args, args)
-        if name == "async_status":
-            return self._access.job_facts.get(str(args.get("jid")), FactRule())
-        return FactRule(traits_of(name).facts)
+        return await parse_answer(answer, self._secrets, self._context.evaluator)
 
     @property
     def request(self) -> RemoteRequest:
@@ -304,8 +248,8 @@ class TaskRemote:
     @property
     def destination(self) -> Destination:
         """Where and as whom the task runs. Read it only after a call has resolved it, as in an `Examiner`."""
-        assert self._destination is not None  # noqa: S101  # see above
-        return self._destination
+        assert self._resolver.destination is not None  # noqa: S101  # see above
+        return self._resolver.destination
 
     @property
     def environment(self) -> Mapping[str, str]:
@@ -313,7 +257,7 @@ class TaskRemote:
 
         It is empty until `route` or another method has resolved the destination.
         """
-        return self._environment
+        return self._resolver.environment
 
     def build(self, name: str, *, is_carrier: bool = False) -> BuiltModule:
         """Return the module that the task would run as `name`. Raises PlaybookError."""
@@ -338,18 +282,14 @@ class TaskRemote:
     async def device(self) -> Device | None:
         """Return the task's host if it is a network device. Raises AuthorError if its options are invalid."""
         try:
-            is_device = (await self._prepare()).is_device
+            is_device = (await self._resolver.resolve()).is_device
         except AuthorError:  # raised again if the host is contacted
             return None
         if is_device and self._device is None and (plugins := self._plugins) is not None:
             self._device = await self._context.evaluator.run(
-                lambda: plugins().device(self._option_reader(), self, self._context, self._access)
+                lambda: plugins().device(self._resolver.option_reader(), self, self._context, self._access)
             )
         return self._device
-
-    def _for_device(self, file: ModuleFile, args: ModuleOptions, *, check_mode: bool | None) -> ModuleOptions:
-        self._check_lost()
-        return _for_json(args) | self._internal_arguments(file.name, self.destination, check_mode=check_mode)
 
     def action_plugin(self) -> Action | None:
         """Return the action plugin of a user or a collection that runs the task, or None if it has none."""
@@ -362,7 +302,7 @@ class TaskRemote:
 
     def adjust(self, environment: dict[str, str], *, check_mode: bool, background: Background | None) -> None:
         """Change the settings of later calls. This is for action plugins, which may modify their task."""
-        self._environment = environment
+        self._resolver.environment = environment
         if (check_mode, background) != (self._request.check_mode, self._request.background):
             self._request = replace(self._request, check_mode=check_mode, background=background)
 
@@ -398,7 +338,7 @@ class TaskRemote:
         Over SSH, the user's login shell normally runs the line, as with `ssh host 'line'`. The configured shell is used
         instead if it is not the default, or if the task uses become. `terminal` asks for one, if `use_tty` allows it.
         """
-        destination = await self._prepare()
+        destination = await self._resolver.resolve()
         self._check_lost()
         connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
@@ -408,39 +348,27 @@ class TaskRemote:
         from pyplay.tasks.raw_commands import RawCommand, named_shell  # noqa: PLC0415
 
         live, shell = self._live_output(), executable or named_shell(destination)
-        environment = self._environment if with_environment else {}
+        environment = self._resolver.environment if with_environment else {}
         if destination.connection.plugin is not None:
             from pyplay.connection.shells import exports, with_arguments  # noqa: PLC0415
 
             argv = with_arguments(shell or DEFAULT_SHELL, "-c", exports(environment) + command)
             done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
-            return self._raw_result(*done, destination)
+            return raw_result(*done, destination, self.quota)
         raw = RawCommand(command, shell, environment, stdin, terminal and destination.start.use_tty)
         started = await raw.start(connection, destination)
         if isinstance(started, Completed):
-            return self._raw_result(*started, destination)
+            return raw_result(*started, destination, self.quota)
         with live or nullcontext():
             done = await self._access.calls.command(
                 self._request.owner, self._request.task.id, asyncio.ensure_future(started.finish(live, self.quota))
             )
-        return self._raw_result(*done, destination)
+        return raw_result(*done, destination, self.quota)
 
     async def temporary_places(self) -> tuple[str, ...]:
         """Return `remote_tmp` as it is written, and then the `system_tmpdirs`."""
-        start = (await self._prepare()).start
+        start = (await self._resolver.resolve()).start
         return start.remote_tmp, *start.system_tmpdirs
-
-    def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> Result:
-        self.quota.take(cost_of(out) + cost_of(errors))
-        result: Result = {
-            "rc": status,
-            "stdout": out.decode("utf-8", "backslashreplace"),
-            "stderr": errors.decode("utf-8", "backslashreplace"),
-        }
-        if has_too_many_lines(result):
-            raise RunnerError(f"the command wrote more than {MAX_VALUES} lines")
-        _add_hint(result, destination)
-        return result
 
     async def reset(self, connect_timeout: float | None = None) -> None:
         """Close the connection and its Runners. The next call reconnects, with `connect_timeout` if that is given."""
@@ -448,13 +376,13 @@ class TaskRemote:
         if device := await self.device():
             await device.reconnect()
             return
-        self._connect_timeout = connect_timeout
-        await self._access.connections.drop((await self._prepare()).connection)
-        self._destination = None
+        self._resolver.connect_timeout = connect_timeout
+        await self._access.connections.drop((await self._resolver.resolve()).connection)
+        self._resolver.destination = None
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
         """Return the task's connection options, and its become options (None if it runs as the login user)."""
-        destination = await self._prepare()
+        destination = await self._resolver.resolve()
         is_for_device = destination.is_device and traits_of(self._request.task.resolved_action).name in DEVICE_ACTIONS
         if is_for_device and (device := await self.device()):
             return device.route, device.become
@@ -462,140 +390,13 @@ class TaskRemote:
 
     async def is_local(self) -> bool:
         """Whether the task runs on the controller's own host."""
-        return (await self._prepare()).connection.kind == "local"
+        return (await self._resolver.resolve()).connection.kind == "local"
 
     def _check_lost(self) -> None:
         """Raise HostUnreachable if the host is known to be unreachable."""
         if self._lost is not None:
             raise self._lost
 
-    async def _prepare(self) -> Destination:
-        """Return the task's destination. The first call resolves it, together with the task's environment."""
-        if self._destination is None:
-            destination, self._environment = await self._context.evaluator.run(self._read_destination)
-            if self._connect_timeout is not None:
-                destination = replace(
-                    destination, connection=replace(destination.connection, timeout=self._connect_timeout)
-                )
-            self._destination = destination
-        return self._destination
-
     def prepare_without_lookups(self) -> None:
         """Resolve the destination. Raises BlockingLookup instead of running a lookup that may have side effects."""
-        self._destination, self._environment = without_blocking(self._read_destination, repeatable=False)
-
-    def _interpreters(self, module: BuiltModule, kind: str) -> dict[str, str] | None:
-        """Return the overrides for the module's interpreter, from `ansible_ruby_interpreter` and the like."""
-        request = self._request
-        there = self._context.variables.templar(request.target, request.play, request.task)
-        name, templar = f"ansible_{module.shebang_program}_interpreter", there.with_vars(request.overlay)
-        value = variable(templar, name)
-        if value is not None:
-            option_sources.check_program(name, templar, value, kind, request.target)
-        return None if value is None else {module.shebang_program: str(value)}
-
-    def _option_reader(self) -> OptionReader:
-        request, context = self._request, self._context
-        there = context.variables.templar(request.target, request.play, request.task)
-        from pyplay.tasks.hosts.connection_options import OptionReader  # noqa: PLC0415
-
-        return OptionReader(
-            request.target,
-            there.with_vars(request.overlay) if request.overlay else there,
-            request.task,
-            context.options,
-            context.settings,
-            defined=defined_names(there.scope, request.overlay),
-            delegated=request.target != request.owner,
-            engines=context.engines,
-            plugins=self._plugins,
-        )
-
-    def _read_destination(self) -> tuple[Destination, dict[str, str]]:
-        request, context, reader = self._request, self._context, self._option_reader()
-        self._open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
-        destination = context.destinations.read(reader)
-        login, secrets = destination.connection, request.templar.environment.secrets
-        become_password = destination.become and destination.become.password
-        for text in (login.password, login.passphrase, login.private_key, become_password):
-            if text and text not in secrets:
-                secrets.add(text)
-        return destination, environment_of(request.templar, request.task)
-
-    def _internal_arguments(self, module: str, destination: Destination, *, check_mode: bool | None) -> dict[str, Any]:
-        """Return the `_ansible_*` arguments that every module gets. Third-party modules expect all of them."""
-        request, settings, start = self._request, self._context.settings, destination.start
-        return {
-            "_ansible_check_mode": request.check_mode if check_mode is None else check_mode,
-            "_ansible_diff": request.diff,
-            # modules check this before they write to syslog
-            "_ansible_no_log": request.private or start.no_target_syslog,
-            "_ansible_verbosity": self._context.options.verbosity,
-            "_ansible_debug": False,
-            "_ansible_module_name": module,
-            "_ansible_version": settings.compatible_version,
-            "_ansible_syslog_facility": start.syslog_facility,
-            "_ansible_target_log_info": start.target_log_info,
-            "_ansible_selinux_special_fs": list(settings.special_context_filesystems),
-            "_ansible_string_conversion_action": "warn",
-            "_ansible_keep_remote_files": False,
-            "_ansible_socket": None,
-            "_ansible_shell_executable": destination.connection.shell_executable,
-            "_ansible_tmpdir": None,
-            "_ansible_remote_tmp": start.remote_tmp,
-            **({"_ansible_system_tmpdirs": start.system_tmpdirs} if start.system_tmpdirs != _USUAL_TMPDIRS else {}),
-        }
-
-    def _note_interpreter(self, result: Result, runner: RunnerClient, destination: Destination) -> None:
-        """Report the discovered interpreter as a fact: once, and again after the fact was cleared."""
-        interpreter, request = runner.interpreter, self._request
-        if not interpreter.discovered or request.target != request.owner:
-            return
-        if not self._access.connections.should_report_interpreter(
-            request.owner, request.task.id, self._has_interpreter_fact
-        ):
-            return
-        if not isinstance(result.get("ansible_facts"), dict):  # a host may send anything
-            result.pop("ansible_facts", None)
-        facts: dict[str, Any] = result.setdefault("ansible_facts", {})
-        facts.setdefault("discovered_interpreter_python", interpreter.path)
-        if interpreter.last_resort and not destination.silent:
-            tried = ", ".join(destination.candidates)
-            warning = (
-                f"No python interpreters found for host '{request.target}' among {tried}: using {interpreter.path}"
-            )
-            result["warnings"] = [*(result.get("warnings") or ()), warning]
-
-    def _has_interpreter_fact(self) -> bool:
-        facts = self._request.templar.scope.get("ansible_facts")
-        return isinstance(facts, Mapping) and "discovered_interpreter_python" in facts
-
-
-def _open_files_limit(templar: Templar, default: int) -> int:
-    """Return the limit on a module's open files, which a variable can set per host. Raises PlaybookError."""
-    value = variable(templar, _OPEN_FILES)
-    if value is None:
-        return default
-    if not str(value).strip().isdecimal():
-        raise PlaybookError.of("wrong-type", f"{_OPEN_FILES} is not a number of files: {value!r}", origin_of(value))
-    return int(value)
-
-
-def _add_hint(result: Result, destination: Destination) -> None:
-    if destination.become is None:
-        from pyplay.tasks.hosts.connection_options import login_user  # noqa: PLC0415
-
-        add_become_hint(result, lambda: login_user(destination.connection))
-
-
-def _for_json(value: Any) -> Any:
-    """Make `value` JSON-compatible: dates become ISO strings, and sets and tuples become lists."""
-    if isinstance(value, dict):
-        return {str(key): _for_json(member) for key, member in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # any
-    if isinstance(value, (list, tuple, set, frozenset)):
-        return [_for_json(member) for member in value]  # pyright: ignore[reportUnknownVariableType]  # any
-    if isinstance(value, (dt.date, dt.time)):
-        return value.isoformat()
-    if isinstance(value, bytes):
-        return value.decode("utf-8", "surrogateescape")
-    return value
+        self._resolver.resolve_without_lookups()

@@ -8,23 +8,26 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from contextlib import aclosing, suppress
+from functools import partial
 from time import time
-from typing import TYPE_CHECKING, Any, Protocol, TypeAlias, final
+from typing import TYPE_CHECKING, Any, TypeAlias, final
 
-from pyplay.actions.base import REQUEST_KEY
 from pyplay.contract import outcome
-from pyplay.contract.messages import Activity, ItemResult, LoopStart, Round, TaskResult
-from pyplay.contract.values import add_notices, author_failure, explain, number
+from pyplay.contract.messages import Activity, LoopStart, TaskResult
+from pyplay.contract.values import add_notices, author_failure, number
 from pyplay.diagnostics.errors import AuthorError, RunnerError
 from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.call_status import CallState
 from pyplay.shipping.quota import ITEM_COST
-from pyplay.shipping.sanitizer import NOTICE_KEYS, normalize_notices
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.gate import Gate
-from pyplay.tasks.item_run import INCLUDES, ItemOutcome, ItemRun, LoopState, merge_outcomes, unexpected_failure
+from pyplay.tasks.includes import INCLUDES
+from pyplay.tasks.item_outcome import ItemOutcome, merge_outcomes, touched_resources, unexpected_failure, with_requests
+from pyplay.tasks.item_progress import ItemProgress
+from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.keywords import delegate_of, first_false, flag, lenient_flag
+from pyplay.tasks.loop_control import LoopControl
+from pyplay.tasks.loop_state import LoopState
 from pyplay.tasks.loops import Loop, evaluate_loop, has_loop
 from pyplay.tasks.parts import KNOWN, Conditions
 from pyplay.tasks.projections import TASK, project, projections, reads_own_result, task_variable
@@ -36,16 +39,9 @@ if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
 
     from pyplay.playbook.model import Task
-    from pyplay.shipping.call_status import CallStatus
-    from pyplay.source.shapes import Result, ResultView, Variables
+    from pyplay.source.shapes import Result, Variables
     from pyplay.tasks.context import TaskContext
     from pyplay.templating.templar import Templar
-
-_LOOP_OVERRIDES = frozenset({"msg", "rc"})
-"""Result keys that a loop variable of the same name replaces. Source: observed with ansible-core 2.21."""
-
-_LOOP_RESERVED = frozenset({"item", "ansible_loop", "ansible_loop_var", "ansible_index_var"})
-"""Loop variables that a result cannot replace: later tasks trust `item.item` to come from the playbook."""
 
 
 Outcomes: TypeAlias = "AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]"
@@ -95,18 +91,6 @@ class TaskHooks:
 _NO_HOOKS = TaskHooks()
 
 
-class RunnableTask(Protocol):
-    """One task on one host, as the worker sees it: a `TaskRun`, or a mode's wrapper around one."""
-
-    def skipped(self) -> TaskResult | None:
-        """Return the task's result if it can be told at once that `when` skips it."""
-        ...
-
-    async def run(self) -> TaskResult:
-        """Run the task. Errors are returned in the result; only cancellation is raised."""
-        ...
-
-
 @final
 class TaskRun:
     """One task on one host. `run` sends ItemResults as items end and returns the TaskResult.
@@ -129,9 +113,7 @@ class TaskRun:
         if self.templates or reads_own_result(task):
             self.loop_state.overlay[TASK] = {}
         self.outcomes: list[ItemOutcome] = []
-        self._began, self._reported = time(), 0
-        # by the id of its variables, what each item has sent that has begun and is not reported yet
-        self._sent: dict[int, list[CallStatus]] = {}
+        self._began, self._progress = time(), ItemProgress(context, task, host)
         self._register: str | None = None
         self.last_item_vars: Variables = {}
         self._delegate: str | None = None  # the delegate to report if the loop cannot be evaluated
@@ -188,7 +170,7 @@ class TaskRun:
         """Run the task with the `hooks` of a mode, and without the fast path of `skipped`."""
         self._hooks = hooks
         TASK_STATE.set({})
-        self.context.items_begun[self.host, self.task.id] = self._count_begun
+        self.context.items_begun[self.host, self.task.id] = self._progress.count_begun
         used_before = (quota := self.context.quota_of(self.host)).used
         try:
             self._register = self._rendered_name(self.task.register)
@@ -205,12 +187,6 @@ class TaskRun:
             quota.end_task(used_before, self._register or " ".join(self.templates) or None)
         self._hooks = _NO_HOOKS  # they refer to this object, and the cycle would wait for the garbage collector
         return finished
-
-    def _count_begun(self) -> int:
-        """Return how many items there are up to the last one that may have had an effect."""
-        is_one_call = traits_of(self.task.resolved_action).ahead  # other actions may also work on the controller
-        begun = [number for number, sent in enumerate(self._sent.values(), 1) if not is_one_call or _has_left(sent)]
-        return self._reported + max(begun, default=0)
 
     async def _run(self) -> Result:
         loop = await self._hooks.evaluate_loop(self._loop)
@@ -257,43 +233,30 @@ class TaskRun:
         results: list[dict[str, Any]] = self.loop_state.keep_results() if reads_results else []
         if reads_results:
             self.loop_state.overlay[TASK] = task_variable(None, results)
-        earlier = dict(self.loop_state.overlay)
+        control = LoopControl(self.context, self.task, loop, self.base, self.loop_state.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
             if self._hooks.is_live and (
                 traits_of(self.task.resolved_action).contacts_host or self.task.kind in INCLUDES
             ):
                 self.context.emit(LoopStart(self.host, self.task.id, loop.digests()))
             async for item_vars, item_outcome in outcomes:
-                ended = replace(
-                    item_outcome, result=_with_item(item_outcome.result, item_vars, loop, self._is_result_key)
-                )
+                ended = replace(item_outcome, result=control.with_item(item_outcome.result, item_vars))
                 self.outcomes.append(ended)
                 self.last_item_vars = item_vars
                 if loop.warnings and not results:  # the loop's warnings are shown with the first item
                     ended.result["warnings"] = [*loop.warnings, *ended.result.get("warnings", ())]
-                label = await self._label(ended, item_vars, item_vars[loop.loop_var], earlier)
-                stop = ended.halts or await self._should_break(ended, item_vars)
+                label = await control.label(ended, item_vars, self._register)
+                stop = ended.halts or await control.should_break(ended, item_vars, self._hooks.conditions)
                 results.append(ended.result)
                 if reads_results:
                     self.loop_state.overlay[TASK] = task_variable(ended.result, results)
                 self._hooks.item_ended()
                 if self.context.options.reports_activity:
                     self.context.emit(Activity(self.host, self.task.id, "items", len(results), len(loop.items)))
-                sent = self._sent.pop(id(item_vars), [])
-                if ended.include is None and self._hooks.is_live and not ended.was_reported:
-                    self._emit(ended, label, sent=sent)
-                self._reported += 1
+                self._progress.end(item_vars, ended, label, is_live=self._hooks.is_live)
                 if stop:
                     break
         return outcome.combine_items(results)
-
-    def _is_result_key(self, name: str) -> bool:
-        """Whether the result key `name` takes precedence over a loop variable of that name."""
-        if name in _LOOP_RESERVED:
-            return False
-        from pyplay.tasks.result_keys import may_return  # noqa: PLC0415  # rarely needed
-
-        return may_return(self.task, name, self.context.names)
 
     async def one_by_one(self, items: Iterator[dict[str, Any]]) -> Outcomes:
         """Run an item for each of these sets of loop variables, with the loop's pause between them."""
@@ -315,10 +278,6 @@ class TaskRun:
         By default, the item uses the task's templar and loop state. Look-ahead passes its own as `base` and
         `loop_state`.
         """
-
-        def on_retry(attempt: ItemOutcome) -> None:
-            self._emit(attempt, item_vars.get(str(item_vars.get("ansible_loop_var"))), retry=True)
-
         item = ItemRun(
             self.context,
             self.task,
@@ -328,34 +287,12 @@ class TaskRun:
             item_vars=item_vars,
             loop_state=loop_state or self.loop_state,
             register=self._register,
-            on_retry=on_retry,
+            on_retry=partial(self._progress.retry, item_vars),
             gate=gate,
             private=self._private,
         )
-        self._sent[id(item_vars)] = item.sent
+        self._progress.begin(item_vars, item.sent)
         return self._hooks.run_item(item)
-
-    def _emit(
-        self, ended: ItemOutcome, label: Any, *, retry: bool = False, sent: list[CallStatus] | None = None
-    ) -> None:
-        self.context.emit(
-            ItemResult(
-                host=self.host,
-                task_id=self.task.id,
-                result=ended.result,
-                label=label,
-                retry=retry,
-                delegate=ended.delegate,
-                delegate_address=ended.delegate_address,
-                private=ended.private,
-                ignored=bool(ended.result["failed"]) and not retry and ended.ignore_errors,
-                diff=ended.diff,
-                action=ended.action,
-                index=self._reported,
-                in_doubt=sent is not None and _is_in_doubt(ended, sent),
-                uncommitted=_uncommitted(sent or []),
-            )
-        )
 
     async def pause(self) -> None:
         """Wait for the loop's pause between two items."""
@@ -366,43 +303,6 @@ class TaskRun:
         seconds = 0 if pause is OMIT else number(pause, "pause")
         if seconds > 0:
             await self.context.sleep(seconds)
-
-    async def _label(self, ended: ItemOutcome, item_vars: Variables, item: Any, earlier: dict[str, Any]) -> Any:
-        """Return the item's rendered label, or None to show the item itself.
-
-        A label can read the item's own result. It cannot read the item's own facts, only those of earlier items.
-        `earlier` holds those facts, and this method updates it for the next item.
-        """
-        control = self.task.loop_control
-        if control is None or control.label is None:
-            return None if ended.result.get(item_vars["ansible_loop_var"]) is item else item
-        overlay = self.loop_state.overlay
-        registered = {name: overlay[name] for name in (self._register, TASK) if name in overlay}
-        templar = self.base.with_vars({**earlier, **registered, **item_vars})
-        earlier.update(overlay)
-        try:
-            label = await self.context.evaluator.run(templar.resolve, control.label)
-        except AuthorError as error:
-            warning = f"the loop's label cannot be rendered: {explain(error)}"
-            ended.result["warnings"] = [*(ended.result.get("warnings") or ()), warning]
-            return item
-        return item if label is OMIT else label
-
-    async def _should_break(self, ended: ItemOutcome, item_vars: Variables) -> bool:
-        """Whether `break_when` ends the loop after this item."""
-        control = self.task.loop_control
-        if control is None or not control.break_when:
-            return False
-        evaluate, templar = self.context.evaluator.run, self._item_templar(item_vars)
-        if await evaluate(self._hooks.conditions.defers_break, templar, control.break_when):
-            return False
-        try:
-            false_condition = await evaluate(first_false, templar, control.break_when, "break_when")
-        except AuthorError as error:
-            ended.fail_condition("break_when", explain(error))
-            return True
-        ended.result["break_when_result"] = false_condition is None
-        return false_condition is None
 
     def _item_templar(self, item_vars: Variables) -> Templar:
         return self.base.with_vars({**self.loop_state.overlay, **item_vars})
@@ -440,25 +340,16 @@ class TaskRun:
             action=self._action(),
             began=self._began,
             ended=time(),
-            touched=self._touched(changed, private=private) if changed else (),
+            touched=touched_resources(self.host, changed, private=private) if changed else (),
             check_mode=bool(changed) and all(ended.check_mode for ended in changed),
-            in_doubt=any(_is_in_doubt(merged, sent) for sent in self._sent.values()),
-            uncommitted=_uncommitted([status for sent in self._sent.values() for status in sent]),
+            in_doubt=self._progress.is_in_doubt(merged),
+            uncommitted=self._progress.uncommitted(),
         )
         if self.templates:
             finished = await self._with_projections(finished, result)
-        finished = self._with_requests(finished)
+        finished = with_requests(finished, self.outcomes)
         add_notices(result, self.base.take_notices())
         return replace(finished, halts=True, ignored=False) if merged.halts else finished
-
-    def _touched(self, changed: list[ItemOutcome], *, private: bool) -> tuple[tuple[str, str, str], ...]:
-        """Return the host, kind and name of each resource of the `changed` items. A `private` task names none."""
-        touched = (
-            (ended.delegate or self.host, kind, name)
-            for ended in changed
-            for kind, name in (ended.touched if ended.touched and not private else [("", "")])
-        )
-        return tuple(dict.fromkeys(touched))
 
     async def _with_projections(self, finished: TaskResult, result: Result) -> TaskResult:
         """Add the variables of a `register` mapping to the result. If one cannot be rendered, the task fails."""
@@ -479,26 +370,6 @@ class TaskRun:
             result.update(failed=True, msg="; ".join(errors))
             finished = replace(finished, failed=True, skipped=False, ignored=self._is_ignored(unreachable=False))
         return replace(finished, register_vars=register_vars)
-
-    def _with_requests(self, finished: TaskResult) -> TaskResult:
-        """Return the result with the requests of add_host, group_by and set_stats attached."""
-        requests = [(item.result[REQUEST_KEY], item.result) for item in self.outcomes if REQUEST_KEY in item.result]
-        # Requests from results that an error in `until` replaced come last, because the controller pairs the first
-        # requests with the items' results.
-        requests += [
-            (replaced[REQUEST_KEY], replaced)
-            for item in self.outcomes
-            if (replaced := item.replaced_result) and REQUEST_KEY in replaced
-        ]
-        if not requests:
-            return finished
-        keys = ("add_group", "parent_groups")
-        stats = tuple(result["ansible_stats"] for kind, result in requests if kind == "stats" and not result["failed"])
-        hosts = tuple(result["add_host"] for kind, result in requests if kind == "add_host")
-        groups = tuple({key: result[key] for key in keys} for kind, result in requests if kind == "add_group")
-        may_fail = hosts or groups  # the controller may find that the change cannot be made
-        ignored = self._is_ignored(unreachable=False) if may_fail else finished.ignored
-        return replace(finished, stats=stats, add_hosts=hosts, add_groups=groups, ignored=ignored)
 
     def _action(self) -> str:
         """Return the full name of the module that ran. It differs from the task's action if that is a template."""
@@ -542,41 +413,6 @@ class TaskRun:
             return name
 
 
-class RunMode:
-    """Decides how a worker runs tasks. This class runs them as they are; `planning` has the other modes.
-
-    Each worker has its own copy.
-    """
-
-    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
-        """Return the lookups that templates call."""
-        return lookups
-
-    def begin(self, work: Round) -> None:
-        """Called with each request from the engine, before its task runs."""
-
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
-        """Return the run of `task` on `host`. The worker may discard it unfinished and request another."""
-        return TaskRun(context, task, host, gate)
-
-
-PLAIN_MODE = RunMode()
-
-
-def _uncommitted(sent: list[CallStatus]) -> dict[str, bool] | None:
-    return {session: is_left for status in sent for session, is_left in (status.uncommitted or {}).items()} or None
-
-
-def _is_in_doubt(ended: ItemOutcome, sent: list[CallStatus]) -> bool:
-    """Whether it is unknown how far the calls of an item have got."""
-    return _has_left(sent) if ended.was_cut_off else any(status.state is CallState.BROKEN_OFF for status in sent)
-
-
-def _has_left(sent: list[CallStatus]) -> bool:
-    """Whether one of these calls has left for the host, and is not known to have been refused there."""
-    return any(status.state is not CallState.NOT_STARTED for status in sent)
-
-
 def _can_skip_quickly(task: Task) -> bool:
     """Whether skipping `task` requires evaluating only `when`, no_log and its name."""
     name = task.register
@@ -588,27 +424,3 @@ def _can_skip_quickly(task: Task) -> bool:
         return False
     flags = (task.ignore_errors, task.ignore_unreachable, task.any_errors_fatal)
     return all(value is None or isinstance(value, bool) for value in flags)
-
-
-def _with_item(result: ResultView, item_vars: Variables, loop: Loop, is_result_key: Callable[[str], bool]) -> Result:
-    """Return an item's result with the loop's variables added.
-
-    If a loop variable has the name of a result key, the result's value is kept only if `is_result_key` accepts that
-    name.
-    """
-    hidden = [] if loop.extended else ["ansible_loop"]
-    if item_vars[loop.loop_var] is None:  # as in ansible-core, a null item is omitted
-        hidden.append(loop.loop_var)
-    result_keys = result.keys() - _LOOP_OVERRIDES
-    shown = {name: value for name, value in item_vars.items() if name not in hidden and name not in result_keys}
-    restored = {name: item_vars[name] for name in item_vars if name in result_keys and not is_result_key(name)}
-    loop_var = loop.loop_var
-    marker = (
-        {"_ansible_item_asked": True}
-        if loop_var in result_keys and restored.get(loop_var, result[loop_var]) == result[loop_var]
-        else {}
-    )
-    merged = {**result, **shown, **restored, **marker}
-    if not shown.keys().isdisjoint(NOTICE_KEYS):
-        normalize_notices(merged)
-    return merged

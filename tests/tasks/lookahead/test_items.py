@@ -22,7 +22,9 @@ from waiting import shell_wait, wait_for_age
 from pyplay.diagnostics.errors import RunnerEnded
 from pyplay.diagnostics.model import Origin
 from pyplay.playbook.model import LoopControl, Task, TaskKind
-from pyplay.shipping.session import CallHeld, PipelinePlace, RunnerSession
+from pyplay.shipping.module_call import CallHeld, PipelinePlace
+from pyplay.shipping.session import RunnerSession
+from pyplay.shipping.upload import Upload
 from pyplay.tasks.lookahead.guard import TIMESTAMP_LAG_NS
 from pyplay.tasks.lookahead.items import may_send_items_ahead
 
@@ -206,7 +208,7 @@ def test_content_goes_with_the_calls_once_a_file_has_needed_it(tmp_path: Path) -
         (tmp_path / str(number)).write_text("text")
     bench = Bench(str(tmp_path), {"ansible_connection": "ssh"}, connector=SharedDiskConnector)
     task = f"{{ansible.builtin.copy: {{content: text, dest: '{tmp_path}/{{{{ item }}}}'}}, loop: {list(range(40))}}}"
-    with calls_of(RunnerSession._send_blob) as requests:  # each costs a round trip
+    with calls_of(Upload.start) as requests:  # each costs a round trip
         found = bench.run(task)
     assert [item["changed"] for item in found.result["results"]] == [True, False] * 20
     assert len(requests) == 1

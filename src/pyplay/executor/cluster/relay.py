@@ -35,7 +35,7 @@ from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
-from pyplay.tasks.task_run import PLAIN_MODE
+from pyplay.tasks.run_mode import PLAIN_MODE
 from pyplay.variables import codec
 
 if TYPE_CHECKING:

@@ -38,9 +38,9 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
 from pyplay.source.blocking import refuse_ahead
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.tasks.item_run import HaltError, ItemOutcome
+from pyplay.tasks.item_outcome import HaltError, ItemOutcome
 from pyplay.tasks.lookahead.guard import is_ahead
-from pyplay.tasks.parts import InterceptedRemote, ItemParts, RemoteCall, RunAction, RunAttempts, SendCall
+from pyplay.tasks.parts import ItemParts, RemoteCall, RunAction, RunAttempts, SendCall
 from pyplay.tasks.predictions import LACKS
 from pyplay.variables.versions import ABSENT, VERSIONS
 
@@ -52,6 +52,7 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.approvals import Approvals
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.interception import InterceptedRemote
     from pyplay.tasks.lookahead.pipelines import CallPosition
     from pyplay.tasks.task_run import TaskRun
 

@@ -24,7 +24,7 @@ from pyplay.planning.record.recording import TaskRecorder
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.item_run import ItemOutcome
+from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.loops import has_loop
 from pyplay.tasks.projections import TASK, project
 from pyplay.tasks.task_run import TaskHooks, TaskRun

@@ -18,7 +18,8 @@ from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.record.recording import RecordedTask
 from pyplay.playbook.addresses import stable_address
 from pyplay.startup.fork_safety import cached_property
-from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskRun
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -19,7 +19,7 @@ from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.item_run import HaltError
+from pyplay.tasks.item_outcome import HaltError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

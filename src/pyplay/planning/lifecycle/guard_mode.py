@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, cast
 from pyplay.planning.lifecycle.plain_mode import PlainMode
 from pyplay.planning.record.claiming import may_destroy, may_manage
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.parts import InterceptedRemote, RemoteCall, SendCall
-from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskRun
+from pyplay.tasks.interception import InterceptedRemote
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import Result
     from pyplay.tasks.context import RemoteRequest, TaskContext
+    from pyplay.tasks.parts import RemoteCall, SendCall
 
 
 class GuardMode(RunMode):

@@ -32,7 +32,7 @@ from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules, Trigger
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.keywords import flag
-from pyplay.tasks.task_run import PLAIN_MODE, RunnableTask, TaskRun
+from pyplay.tasks.run_mode import PLAIN_MODE, RunnableTask
 from pyplay.templating.compiler.codegen import SELF
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.source.shapes import ModuleOptions, Result, Variables
     from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
+    from pyplay.tasks.task_run import TaskRun
 
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
 _CREATING_CHANGES = (Change.CREATE, Change.REPLACE, Change.CREATE_THEN_REMOVE)

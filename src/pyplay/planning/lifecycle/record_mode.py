@@ -21,7 +21,8 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.pipelines import CallPosition
 from pyplay.tasks.parts import PREFETCHED, ItemParts, RemoteCall, SendCall
-from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Mapping, Sequence
@@ -33,7 +34,8 @@ if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_run import ItemOutcome, ItemRun
+    from pyplay.tasks.item_outcome import ItemOutcome
+    from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.remote import TaskRemote
 
 

@@ -19,8 +19,8 @@ from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.arguments import render_arguments
+from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import delegate_of, environment_of, first_false, flag, timeout_of
-from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -32,7 +32,8 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
     from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
-    from pyplay.tasks.task_run import RunnableTask
+    from pyplay.tasks.parts import RemoteCall, SendCall
+    from pyplay.tasks.run_mode import RunnableTask
     from pyplay.templating.templar import Templar
     from pyplay.templating.unknowns.value import Unknown
 

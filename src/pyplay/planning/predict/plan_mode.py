@@ -33,7 +33,8 @@ from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.playbook.model import LoopControl
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
-from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 from pyplay.templating.unknowns.present import Present
 from pyplay.templating.unknowns.value import Unknown, expected_value
 
@@ -46,7 +47,8 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import ResultView
     from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_run import ItemOutcome, ItemRun
+    from pyplay.tasks.item_outcome import ItemOutcome
+    from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
 
 _FAILURE_VARIABLES = ("ansible_failed_task", "ansible_failed_result")

@@ -69,7 +69,7 @@ from pyplay.source.shapes import Result, is_map
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
-from pyplay.tasks.item_run import INCLUDES, ItemOutcome
+from pyplay.tasks.includes import INCLUDES
 from pyplay.tasks.keywords import lenient_flag, notifications_of
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
@@ -83,6 +83,7 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.item_outcome import ItemOutcome
 
 
 class PlannedItem:

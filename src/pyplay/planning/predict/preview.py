@@ -28,8 +28,8 @@ from pyplay.source.booleans import may_be_true, read_boolean
 from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import timeout_of
-from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
 from pyplay.templating.unknowns.present import Assumptions, Doubt
 from pyplay.templating.unknowns.value import unknown_in
 
@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.templating.templar import Templar
 
 # Without these options, a task still changes the same files in the same places.

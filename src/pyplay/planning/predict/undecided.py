@@ -22,7 +22,7 @@ from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.parts import RemoteCall, SendCall, intercepted
+from pyplay.tasks.interception import intercepted
 from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.tasks.remote import TaskRemote
     from pyplay.templating.templar import Templar
 

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Key
     from pyplay.planning.model.steps import Step
     from pyplay.source.read_log import Read
-    from pyplay.tasks.item_run import ItemOutcome
+    from pyplay.tasks.item_outcome import ItemOutcome
 
 
 class LedgerNotes(NamedTuple):

@@ -26,7 +26,8 @@ from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.parts import ItemParts, RunAttempts
-from pyplay.tasks.task_run import NO_GATE, RunMode, RunnableTask, TaskGate, TaskHooks, TaskRun
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -36,11 +37,12 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.module_call import ModuleCall
     from pyplay.shipping.result import CallResult
-    from pyplay.shipping.session import ModuleCall
     from pyplay.source.shapes import Result, Variables
     from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_run import ItemOutcome, ItemRun
+    from pyplay.tasks.item_outcome import ItemOutcome
+    from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.remote import TaskRemote
 
 _MAX_REASON_LENGTH = 500

@@ -51,7 +51,8 @@ if TYPE_CHECKING:
     from pyplay.planning.record.protection import Protections
     from pyplay.source.shapes import Result
     from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_run import ItemOutcome, ItemRun
+    from pyplay.tasks.item_outcome import ItemOutcome
+    from pyplay.tasks.item_run import ItemRun
     from pyplay.templating.templar import Templar
 
 Examiner: TypeAlias = "Callable[[RemoteCall], Awaitable[Finding]]"

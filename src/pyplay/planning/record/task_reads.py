@@ -13,8 +13,9 @@ from pyplay.source import read_log
 from pyplay.source.read_log import LOG, Part, Read, ReadLog
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.item_run import INCLUDES
-from pyplay.tasks.task_run import NO_GATE, RunMode
+from pyplay.tasks.includes import INCLUDES
+from pyplay.tasks.run_mode import RunMode
+from pyplay.tasks.task_run import NO_GATE
 from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
@@ -23,7 +24,8 @@ if TYPE_CHECKING:
     from pyplay.contract.messages import Round, TaskResult
     from pyplay.playbook.model import Task
     from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.task_run import RunnableTask, TaskGate
+    from pyplay.tasks.run_mode import RunnableTask
+    from pyplay.tasks.task_run import TaskGate
 
 T = TypeVar("T")
 

@@ -27,9 +27,9 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.blocking import NotAhead
 from pyplay.startup.dataclass import dataclass
-from pyplay.tasks.item_run import ItemOutcome, LoopState
 from pyplay.tasks.lookahead.guard import is_ahead, with_guarded_names
 from pyplay.tasks.lookahead.pipelines import CallPosition, Pipeline
+from pyplay.tasks.loop_state import LoopState
 from pyplay.tasks.loops import has_loop
 from pyplay.tasks.projections import reads_own_result
 from pyplay.tasks.task_run import Outcomes, TaskGate, TaskRun
@@ -39,6 +39,7 @@ if TYPE_CHECKING:
 
     from pyplay.config.settings import Settings
     from pyplay.playbook.model import Task
+    from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.loops import Loop
 
 WINDOW = 16

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.module_call import CallHeld, PipelinePlace, RunnerStale
 from pyplay.source.blocking import NotAhead
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import file_stamp, is_ahead, set_ahead
@@ -27,8 +28,9 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.module_call import ModuleCall
     from pyplay.shipping.result import CallResult
-    from pyplay.shipping.session import ModuleCall, RunnerSession
+    from pyplay.shipping.session import RunnerSession
     from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.hosts.connection_options import Destination
 
@@ -84,7 +86,7 @@ class Pipeline:
 
 
 class CallPosition(Gate):
-    """One item's position in `pipeline`. `shipping.session.PipelinePlace` is the part that is sent to the host.
+    """One item's position in `pipeline`. `shipping.module_call.PipelinePlace` is the part that is sent to the host.
 
     An early item may set `preparation`. It is awaited just before the call is sent, and may raise PyplayError.
     """
@@ -128,8 +130,6 @@ class CallPosition(Gate):
     async def _send(self, runner: RunnerClient, call: ModuleCall, number: int, *, ahead: bool) -> CallResult:
         refusals = 0
         while self._pipeline.may_send_to(session := await runner.session(), ahead=ahead):
-            from pyplay.shipping.session import CallHeld, PipelinePlace, RunnerStale  # noqa: PLC0415
-
             try:
                 answer = session.send(call, PipelinePlace(number, self._stamps))
                 self.was_sent = True

@@ -1,0 +1,49 @@
+"""The worker's part of `include_tasks` and `include_role`: render what the controller is to load."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.contract import outcome
+from pyplay.contract.messages import IncludeCall
+from pyplay.playbook.model import TaskKind
+from pyplay.tasks.arguments import render_apply, render_arguments
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.tasks.context import TaskContext
+    from pyplay.templating.templar import Templar
+
+INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
+
+
+async def render_include(
+    context: TaskContext, task: Task, templar: Templar, item_vars: Variables
+) -> tuple[Result, IncludeCall | None]:
+    """Return an item's result, and what it includes unless it is skipped. Raises AuthorError."""
+    args = await context.evaluator.run(render_arguments, task, templar, context.names)
+    if _has_null_file(args):
+        condition = _empty_string_condition(task.when)
+        if condition is not None:
+            return outcome.skipped(condition), None
+    apply = await context.evaluator.run(render_apply, task, templar) if task.apply else None
+    include = IncludeCall(args=args, item_vars=dict(item_vars), vars=dict(task.vars), apply=apply)
+    return {"changed": False, "failed": False}, include
+
+
+def _has_null_file(args: ModuleOptions) -> bool:
+    """Whether the arguments of an include name a file that is null."""
+    return any(name in args and args[name] is None for name in ("_raw_params", "file"))
+
+
+def _empty_string_condition(conditions: Sequence[Any]) -> Any:
+    """Return the first condition that compares with the empty string, or None.
+
+    `when: file != ""` was the documented way to skip an include if first_found found no file. Up to 2.18, first_found
+    returned an empty string in that case. Later versions return null, so the condition is true although the include
+    should be skipped.
+    """
+    return next((text for text in conditions if isinstance(text, str) and ("''" in text or '""' in text)), None)

@@ -1,0 +1,94 @@
+"""Report the items of a task, and know how far those have got that are not reported yet.
+
+A stopped run depends on this: `resume` may repeat an item by itself only if none of its calls has left for the host.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.contract.messages import ItemResult
+from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.call_status import CallState
+
+if TYPE_CHECKING:
+    from pyplay.playbook.model import Task
+    from pyplay.shipping.call_status import CallStatus
+    from pyplay.source.shapes import Variables
+    from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.item_outcome import ItemOutcome
+
+
+class ItemProgress:
+    """The progress of one task on one host."""
+
+    def __init__(self, context: TaskContext, task: Task, host: str) -> None:
+        self._context, self._task, self._host = context, task, host
+        self._reported = 0
+        # by the id of its variables, what each item has sent that has begun and is not reported yet
+        self._sent: dict[int, list[CallStatus]] = {}
+
+    def begin(self, item_vars: Variables, sent: list[CallStatus]) -> None:
+        """Note that an item begins, or begins again. It will add its calls to `sent`."""
+        self._sent[id(item_vars)] = sent
+
+    def retry(self, item_vars: Variables, attempt: ItemOutcome) -> None:
+        """Report an `attempt` that will be repeated."""
+        self._emit(attempt, item_vars.get(str(item_vars.get("ansible_loop_var"))), retry=True)
+
+    def end(self, item_vars: Variables, ended: ItemOutcome, label: Any, *, is_live: bool) -> None:
+        """Note that the next item of the loop has ended, and report it if the loop `is_live`."""
+        sent = self._sent.pop(id(item_vars), [])
+        if ended.include is None and is_live and not ended.was_reported:
+            self._emit(ended, label, sent=sent)
+        self._reported += 1
+
+    def is_in_doubt(self, ended: ItemOutcome) -> bool:
+        """Whether it is unknown how far an unreported item has got, in a task that has `ended` like this."""
+        return any(_is_in_doubt(ended, sent) for sent in self._sent.values())
+
+    def uncommitted(self) -> dict[str, bool] | None:
+        """Return `TaskResult.uncommitted` for the unreported items."""
+        return _uncommitted([status for sent in self._sent.values() for status in sent])
+
+    def count_begun(self) -> int:
+        """Return how many items there are up to the last one that may have had an effect."""
+        is_one_call = traits_of(self._task.resolved_action).ahead  # other actions may also work on the controller
+        begun = [number for number, sent in enumerate(self._sent.values(), 1) if not is_one_call or _has_left(sent)]
+        return self._reported + max(begun, default=0)
+
+    def _emit(
+        self, ended: ItemOutcome, label: Any, *, retry: bool = False, sent: list[CallStatus] | None = None
+    ) -> None:
+        self._context.emit(
+            ItemResult(
+                host=self._host,
+                task_id=self._task.id,
+                result=ended.result,
+                label=label,
+                retry=retry,
+                delegate=ended.delegate,
+                delegate_address=ended.delegate_address,
+                private=ended.private,
+                ignored=bool(ended.result["failed"]) and not retry and ended.ignore_errors,
+                diff=ended.diff,
+                action=ended.action,
+                index=self._reported,
+                in_doubt=sent is not None and _is_in_doubt(ended, sent),
+                uncommitted=_uncommitted(sent or []),
+            )
+        )
+
+
+def _uncommitted(sent: list[CallStatus]) -> dict[str, bool] | None:
+    return {session: is_left for status in sent for session, is_left in (status.uncommitted or {}).items()} or None
+
+
+def _is_in_doubt(ended: ItemOutcome, sent: list[CallStatus]) -> bool:
+    """Whether it is unknown how far the calls of an item have got."""
+    return _has_left(sent) if ended.was_cut_off else any(status.state is CallState.BROKEN_OFF for status in sent)
+
+
+def _has_left(sent: list[CallStatus]) -> bool:
+    """Whether one of these calls has left for the host, and is not known to have been refused there."""
+    return any(status.state is not CallState.NOT_STARTED for status in sent)

@@ -1,0 +1,47 @@
+"""`RunMode`, through which a worker starts each task. Plans, applies and recorded runs have modes of their own."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.contract.messages import Round, TaskResult
+    from pyplay.playbook.model import Task
+    from pyplay.tasks.context import TaskContext
+
+
+class RunnableTask(Protocol):
+    """One task on one host, as the worker sees it: a `TaskRun`, or a mode's wrapper around one."""
+
+    def skipped(self) -> TaskResult | None:
+        """Return the task's result if it can be told at once that `when` skips it."""
+        ...
+
+    async def run(self) -> TaskResult:
+        """Run the task. Errors are returned in the result; only cancellation is raised."""
+        ...
+
+
+class RunMode:
+    """Decides how a worker runs tasks. This class runs them as they are; `planning` has the other modes.
+
+    Each worker has its own copy.
+    """
+
+    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
+        """Return the lookups that templates call."""
+        return lookups
+
+    def begin(self, work: Round) -> None:
+        """Called with each request from the engine, before its task runs."""
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
+        """Return the run of `task` on `host`. The worker may discard it unfinished and request another."""
+        return TaskRun(context, task, host, gate)
+
+
+PLAIN_MODE = RunMode()
