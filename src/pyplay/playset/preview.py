@@ -11,10 +11,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Phase
+from pyplay.playset.sync.claims import planned_keys
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from pyplay.ledger.model import Key
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.project import Project
     from pyplay.playset.reconcile import Reconciled
@@ -59,16 +61,29 @@ def pending_work(project: Project, result: Reconciled, *, probe: bool) -> tuple[
         )
     if probe:
         calls = [partial(project.jobs.preview, playset, rollout, member) for member in members]
-        calls += [partial(project.jobs.preview_destroy, playset, m.live or m.target) for m in leaving]
-        for record, preview in zip((*syncs, *destroys), _preview_all(project, playset, calls), strict=True):
-            record.update(preview)
+        _preview_all(project, playset, syncs, calls)
+        calls = [
+            partial(project.jobs.preview_destroy, playset, member.live or member.target, _heirs(destroy, syncs))
+            for member, destroy in zip(leaving, destroys, strict=True)
+        ]
+        _preview_all(project, playset, destroys, calls)
     return syncs, destroys
 
 
-def _preview_all(project: Project, playset: Playset, calls: Sequence[Callable[[], Record]]) -> list[Record]:
+def _heirs(destroy: Record, syncs: Sequence[Record]) -> dict[Key, str]:
+    """Return the resources of the applications for which `destroy` waits, each with its application."""
+    successors = (sync for sync in syncs if "plan" in sync and sync["name"] in destroy["taken_over"].values())
+    return {key: sync["name"] for sync in successors for key in planned_keys(sync["plan"])}
+
+
+def _preview_all(
+    project: Project, playset: Playset, records: Sequence[Record], calls: Sequence[Callable[[], Record]]
+) -> None:
+    """Add the result of each of `calls` to its record."""
     with ThreadPoolExecutor(playset.max_parallel) as threads:
         try:
-            return list(threads.map(operator.call, calls))
+            for record, preview in zip(records, threads.map(operator.call, calls), strict=True):
+                record.update(preview)
         except KeyboardInterrupt:
             project.jobs.cancel()
             raise

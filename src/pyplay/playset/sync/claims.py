@@ -35,7 +35,7 @@ class Reservations:
         other resource of the plan, unless `has_left` says that it has given up the host. Returns the scopes that have
         such resources to hand over.
         """
-        keys = set(_keys(plan))
+        keys = set(planned_keys(plan))
         exclusive = {
             key for key in keys if not any(fnmatchcase(f"{key.kind}:{key.identity}", pattern) for pattern in shared)
         }
@@ -64,7 +64,7 @@ class Reservations:
                 yield from ((key, claim) for claim in entries[key].claims if claim.stack != name and not claim.implied)
 
 
-def _keys(plan: JsonObject) -> Iterator[Key]:
+def planned_keys(plan: JsonObject) -> Iterator[Key]:
     """Yield the ledger keys of the plan's resources, except those that are implied or whose names are secret."""
     for group in plan["groups"]:
         for step in group["steps"]:

@@ -86,6 +86,9 @@ class Commands:
         stack = stack or self.application.name
         args = ["plan", "--json", f"--stack={stack}", *self._selection(), str(self._playbook)]
         args += [f"--out={self.scratch}/plan"] * save + ["--prune"] * (prune or self.playset.prune_resources)
+        return self._plan(args)
+
+    def _plan(self, args: list[str]) -> dict[str, Any]:
         with tempfile.TemporaryFile() as out:
             code, errors = self._run([*args, *self.setup.options], self._search_paths, out=out)
             out.seek(0)
@@ -105,21 +108,15 @@ class Commands:
 
     def destroy(self) -> JobEnd:
         """Remove all resources that the ledger records for the application."""
-        return self._on_hosts([*self._destroy_arguments(), "--auto-approve"], self._search_paths)
+        args = ["destroy", "--auto-approve", self._lock_timeout_option, *self._destroy_options()]
+        return self._on_hosts(args, self._search_paths)
 
-    def preview_destroy(self) -> list[str]:
-        """Return the lines in which `pyplay destroy --check` says what it would remove."""
-        args = [*self._destroy_arguments(), "--check", *self.setup.options]
-        with tempfile.TemporaryFile() as out:
-            code, errors = self._run(args, self._search_paths, out=out)
-            out.seek(0)
-            output = out.read().decode(errors="replace")
-        _require_success(run_outcome(code, output + errors, ()))
-        return output.strip().splitlines()
+    def plan_destroy(self) -> dict[str, Any]:
+        """Return the JSON document of the removals that `destroy` would make."""
+        return self._plan(["plan", "--destroy", "--json", *self._destroy_options()])["orphans"]
 
-    def _destroy_arguments(self) -> list[str]:
-        stack = f"--stack={self.application.name}"
-        return ["destroy", stack, self._lock_timeout_option, *self._inventory(), self._variables()]
+    def _destroy_options(self) -> list[str]:
+        return [f"--stack={self.application.name}", *self._inventory(), self._variables()]
 
     def play(self, play: Mapping[str, Any], timeout: float | None = None) -> JobEnd:
         """Run `play`, such as the health checks, on the application's hosts.

@@ -15,9 +15,10 @@ Suppose that the host web1 moves from the application `blue` to `green`, and tha
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import PurePosixPath
+from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.locks import Locks, scope_lock
@@ -26,11 +27,12 @@ from pyplay.playset.sync.store import is_released, stored_member
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
+    from collections.abc import Callable, Collection, Mapping
 
-    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.rollout.state import Rollout
+    from pyplay.source.shapes import JsonObject
 
 _LOCK_SECONDS = 30
 
@@ -116,3 +118,38 @@ def left_behind(ledger: Ledger, stack: str, scopes: Collection[str], hosts: Coll
             if claim.stack == stack and claim.host in hosts and claim.present and not claim.implied
         }
     )
+
+
+def after_handover(ledger: Ledger, removals: JsonObject, heirs: Mapping[Key, str]) -> JsonObject:
+    """Return the document of a destroy's `removals` as it will be once `heirs` have taken over their resources."""
+    groups: dict[str, dict[str, Any]] = {}
+    counts = Counter[str]()
+    for group in removals["groups"]:
+        for scope in group["hosts"]:
+            reasons = _reasons_to_stay(ledger, scope, heirs)
+            entries = [_kept_if(entry, reasons.get((entry["kind"], entry["id"]))) for entry in group["removals"]]
+            groups.setdefault(repr(entries), {"hosts": [], "removals": entries})["hosts"].append(scope)
+            counts.update(entry["fate"] for entry in entries)
+    return {**removals, "groups": [*groups.values()], "totals": {name: counts[name] for name in removals["totals"]}}
+
+
+def _reasons_to_stay(ledger: Ledger, scope: str, heirs: Mapping[Key, str]) -> dict[tuple[str, str], str]:
+    """Return why resources of `scope` will stay, by their kind and name."""
+    managed = {key.id: heir for key, heir in heirs.items() if key.scope == scope}
+    reasons = {
+        ("path", str(directory)): f"{heir} manages a file in it"
+        for name, heir in managed.items()
+        for directory in PurePosixPath(name.file).parents
+    }
+    for key, entry in ledger.entries(scope).items() if managed else ():
+        names = key.id, *(name for claim in entry.claims for name in claim.along)
+        if heir := next(filter(None, map(managed.get, names)), None):
+            reasons[key.kind, key.identity] = f"{heir} takes it over"
+    return reasons
+
+
+def _kept_if(removal: JsonObject, reason: str | None) -> JsonObject:
+    if reason is None:
+        return removal
+    names = {key: removal[key] for key in ("kind", "id", "task", "implied")}
+    return {**names, "fate": "keep", "reason": reason, "attributes": [], "before_destroy": [], "after_destroy": []}

@@ -5,6 +5,7 @@ A *member* is the state of one application in a rollout. `rollout/state.py` list
 
 from __future__ import annotations
 
+import io
 import shutil
 import time
 from contextlib import contextmanager
@@ -14,19 +15,22 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.projects import has_resources
+from pyplay.planning.render.removals_text import totals_text, write_removals
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, JobEnd, Member, Rollout
 from pyplay.playset.sync.claims import SHARED, Reservations
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
-from pyplay.playset.sync.handover import Departures, hand_over, left_behind
+from pyplay.playset.sync.handover import Departures, after_handover, hand_over, left_behind
 from pyplay.playset.sync.outcomes import drift_outcome, orphans_of
+from pyplay.report.output import Output
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
+    from collections.abc import Generator, Mapping, Sequence
     from pathlib import Path
 
+    from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
@@ -76,15 +80,21 @@ class ProcessJobs:
             return {"error": _outcome_of(error).reason}
         return {"plan": plan}
 
-    def preview_destroy(self, playset: Playset, application: Application) -> dict[str, Any]:
-        """Return `{"removals": lines}` with what destroying `application` would do to its hosts, or `{"error": …}`."""
+    def preview_destroy(self, playset: Playset, application: Application, heirs: Mapping[Key, str]) -> dict[str, Any]:
+        """Return `{"removals": lines}` with what destroying `application` would do to its hosts, or `{"error": …}`.
+
+        `heirs` names the applications that will have taken over resources by then.
+        """
         try:
             if not has_resources(self._ledger, application.name):
                 return {"removals": ["Nothing to destroy."]}
             with self._commands(playset, application, "plan") as commands:
-                return {"removals": commands.preview_destroy()}
+                removals = after_handover(self._ledger, commands.plan_destroy(), heirs)
         except (CommandError, AuthorError, OSError) as error:
             return {"error": _outcome_of(error).reason}
+        text = io.StringIO()
+        write_removals(Output(text.write, text.write), removals)
+        return {"removals": [*text.getvalue().splitlines(), f"Destroy: {totals_text(removals) or 'nothing to do'}."]}
 
     def cancel(self) -> None:
         """End all running jobs now."""

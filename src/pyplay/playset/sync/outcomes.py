@@ -48,6 +48,12 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
 
 def plan_outcome(plan: JsonObject) -> JobEnd:
     """Return the outcome of planning, from the plan's document."""
+    if plan.get("destroy"):
+        removals = ((group["hosts"][0], each) for group in plan["orphans"]["groups"] for each in group["removals"])
+        failures = [
+            f"plan: {host}: {each['id']}: {each['reason']}" for host, each in removals if each["fate"] == "fail"
+        ]
+        return _failure(failures[0], {}) if failures else JobEnd()
     states = {host: group["status"] for group in plan["groups"] for host in group["hosts"]}
     for group in plan["groups"]:
         if group["status"] != "planned":
