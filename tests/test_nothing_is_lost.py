@@ -149,6 +149,8 @@ PLACES = [
           "remote/module_utils/urls.py remote/module_utils/resources/edit_lock.py "
           "remote/ansible/module_utils/common/respawn.py modules/git.py modules/user.py"),
     Place("the checkout of a pull, under --purge", NAMED, "pull/flow.py", "test_purge_removes_only_a_checkout"),
+    Place("the note that a pull could not update", OURS, "pull/updates.py",
+          "test_the_status_shows_a_pull_that_cannot_update_until_it_can"),
     Place("the oldest lines of the console's history", OURS, "repl/line_editing.py",
           "test_completion_history_and_interrupts_on_a_terminal"),
     # On a host, as decided by a plan or the ledger

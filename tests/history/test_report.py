@@ -127,6 +127,7 @@ def test_click_through_the_fleet(state, open_report, tmp_path) -> None:
     assert rows.first.inner_text().startswith(MARKUP)
     assert rows.first.locator("button").evaluate_all("all => all.map(each => each.className)") == ["failed", "changed"]
     assert rows.first.locator("a").get_attribute("href") == "https://ci.example/7"
+    assert page.inner_text("#fleet .legend .changed") == "changed"
     page.click(".grid .changed")
     assert (page.inner_text("#detail pre"), page.locator("#detail a, img").count()) == ("pyplay runs show first", 0)
     page.click("#close")

@@ -177,3 +177,30 @@ def test_a_host_that_stays_unreachable_is_not_ok_although_that_is_ignored(pyplay
         "down": "unreachable",
         "back": "ok",
     }
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", [(), ("apply", "--auto-approve")], ids=["run", "apply"])
+def test_a_playbook_that_cannot_load_is_an_error_of_its_hosts(pyplay, rows, command) -> None:
+    site, good = Site(pyplay), play({"debug": {}}, hosts="a,b")
+    site.write(good)
+    pyplay(*RUN)
+    site.write(play({"import_role": {"name": "gone"}}))
+    assert (pyplay(*RUN, "--check").code, pyplay(*command, *RUN, "-l", "a,c").code) == (4, 4)
+    assert states(rows()) == {"a": "error", "b": "ok", "c": "never"}
+    site.write(good)
+    pyplay(*RUN)
+    assert states(rows())["a"] == "ok"
+
+
+@pytest.mark.long
+def test_a_handler_that_a_colleague_has_run_does_not_turn_pending_again(pyplay, state, rows) -> None:
+    site = Site(pyplay)
+    site.stop(play(say("one", notify="restart"), gate()), broken="b")
+    pyplay(*RUN, "--tags", "none")
+    assert "pending" in states(rows())["b"]
+    own_files = (state / "pending-handlers").rename(state / "aside")  # a colleague shares only the history
+    assert pyplay(*RUN).code == 0
+    own_files.replace(state / "pending-handlers")
+    pyplay(*RUN, "--tags", "none")
+    assert states(rows())["b"] == "ok"

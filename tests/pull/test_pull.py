@@ -1,5 +1,6 @@
 """`pyplay pull`, against real repositories."""
 
+import json
 import socket
 import subprocess
 import sys
@@ -173,3 +174,17 @@ def test_a_password_in_the_url_is_masked(origin):
         closed.bind(("127.0.0.1", 0))
         done = origin.pull("-U", f"http://bob:hunter22@127.0.0.1:{closed.getsockname()[1]}/x.git")
     assert (done.code, "ls-remote" in done.out, "hunter22" in done.out + done.err) == (2, True, False)
+
+
+@pytest.mark.long
+def test_the_status_shows_a_pull_that_cannot_update_until_it_can(pyplay, origin):
+    def after(*words):
+        code = origin.pull(*words).code
+        (row,) = json.loads(pyplay("status", "-i", f"{socket.gethostname()},", "--json").out)["rows"]
+        return code, *row["states"]
+
+    assert after() == (0, "ok")
+    (pyplay.root / "origin").rename(pyplay.root / "away")
+    assert [after(), after("--force")] == [(2, "error"), (0, "error")]
+    (pyplay.root / "away").rename(pyplay.root / "origin")
+    assert [after("-o"), after("nope.yml")] == [(0, "ok"), (5, "error")]

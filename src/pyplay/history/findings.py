@@ -6,6 +6,8 @@ A *finding* is about one aspect of a host, and the newest finding of each aspect
 - `SUCCESS`, `FAILURE`: the same, if the host has completed the whole playbook, or has not finished what it was to run;
 - `CHECK`: the number of tasks that would change something, according to a plan or check mode;
 - `DRIFT`: the number of resources that have drifted, whatever their playbook;
+- `ERROR`: 1 if an error has ended a run that might have reached the host. Without a playbook, it is about the update of
+  a `pull`, and 0 once that works again;
 - `HANDLER` and a handler's key: its name as the result, and a count of 1 while it is pending.
 
 A success needs evidence: the run has succeeded, or it has named its unfinished hosts and this is none of them.
@@ -26,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.history.journal import Tables
 
 RUN, SUCCESS, FAILURE, CHECK, DRIFT, HANDLER = "run", "success", "failure", "check", "drift", "handler "
+ERROR = "error"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _RESTRICTING_OPTIONS = ("--tags", "--skip-tags", "--start-at-task", "--target", "--step")
 
@@ -46,8 +49,10 @@ def findings_of(tables: Tables, outcome: str) -> Iterator[Finding]:
     """Yield the findings of the run whose log has these `tables`."""
     log = _Log(tables, outcome)
     for path, project, playbook in log.playbooks:
-        for host, aspect, result, number in (*log.results_of(path), *log.handlers_of(path)):
+        for host, aspect, result, number in (*log.results_of(path), *log.handlers_of(path), *log.errors_of(path)):
             yield Finding(project, playbook, host, log.addresses.get(host, ""), aspect, result, number)
+    for host, aspect, result, number in log.errors_of(""):
+        yield Finding("", "", host, "", aspect, result, number)
     for host, result, number in tables.get("drift", ()):
         if number or result in ("ok", "replaced"):  # a host that was not checked in full keeps the drift that is known
             yield Finding("", "", host, log.addresses.get(host, ""), DRIFT, result, number)
@@ -75,6 +80,12 @@ class _Log:
         for playbook, host, key, name, is_pending in self._tables.get("handlers", ()):
             if playbook == path:
                 yield self._name(host), HANDLER + key, name, int(is_pending)
+
+    def errors_of(self, path: str) -> Iterator[tuple[str, str, str, int]]:
+        has_ended = path and self._span(path)[1]
+        for playbook, host, has_failed in () if has_ended else self._tables.get("errors", ()):
+            if playbook == path:
+                yield self._name(host), ERROR, self._outcome, int(has_failed)
 
     def results_of(self, path: str) -> Iterator[tuple[str, str, str, int]]:
         """Yield the host, aspect, result and number of each finding about the playbook at `path`."""

@@ -163,6 +163,13 @@ class HistoryRecorder(Reporter):
         for host in unfinished:
             self.journal.add("unfinished", self._name(host))
 
+    def error_changed(self, playbook: str, hosts: Sequence[str], *, has_failed: bool) -> None:
+        """Record that an error keeps `playbook` from `hosts`, or does no longer. "" stands for a pull's checkout."""
+        if playbook:
+            self._add_addresses(hosts)
+        for host in hosts:
+            self.journal.add("errors", self._name(playbook), self._name(host), has_failed)
+
     def drift_found(self, host: str, result: str, resources: int) -> None:
         """Record how a check for drift has ended on `host`, and the number of `resources` that have drifted."""
         self._add_addresses([host])

@@ -32,6 +32,7 @@ _COLUMNS: dict[str, tuple[Any, ...]] = {
     "reverted": (int, int, str, str),
     "outputs": (int, str),
     "handlers": (str, str, str, str, int),
+    "errors": (str, str, int),
     "drift": (str, str, int),
     "hosts": (str, int, int, int, int, int, int, int),
     "unfinished": (str,),

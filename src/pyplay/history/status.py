@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.history.findings import CHECK, DRIFT, FAILURE, HANDLER, RUN, SUCCESS
+from pyplay.history.findings import CHECK, DRIFT, ERROR, FAILURE, HANDLER, RUN, SUCCESS
 from pyplay.history.origin import playbook_identity
 from pyplay.report.shown import one_line
 from pyplay.startup.dataclass import dataclass
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 Document = dict[str, Any]
 
 FORMAT_VERSION = 1
-PROBLEMS = ("failed", "unreachable", "interrupted", "incomplete", "never", "stale", "pending", "drift")
+PROBLEMS = ("failed", "error", "unreachable", "interrupted", "incomplete", "never", "stale", "pending", "drift")
 STATES = (*PROBLEMS, "planned", "reverted", "ok")
 RECENT_RUNS = 20
 
@@ -50,25 +50,28 @@ def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, str], wanted:
     chosen = _chosen(playbooks, wanted.playbooks)
     addresses = {one_line(host): address for host, address in hosts.items()}
     latest: dict[str, dict[int, Aspects]] = {}
-    drifts: dict[str, sqlite3.Row] = {}
+    of_hosts: dict[str, Aspects] = {}  # the findings that belong to no playbook
     last_results = cache(partial(_last_results, database))
     query = "SELECT latest.*, ended FROM latest LEFT JOIN runs USING (id) ORDER BY latest.began, id"
     for finding in database.execute(query):
         number, host, address, aspect = finding[:4]
         if not _is_same_machine(addresses.get(host), address):
             continue
-        if aspect == DRIFT:
-            drifts[host] = finding
+        if not playbooks[number][1]:
+            of_hosts.setdefault(host, {})[aspect] = finding
         elif number in chosen:
             latest.setdefault(host, {}).setdefault(number, {})[aspect] = finding
     rows: dict[tuple[str, int], Document] = {}
     for host in map(str, hosts):
         name = one_line(host)
-        own = latest.get(name) or {0: {}}
+        # A playbook that cannot be read does not tell its hosts, so an error alone makes no row.
+        own = {number: aspects for number, aspects in latest.get(name, {}).items() if aspects.keys() != {ERROR}} or {
+            0: {}
+        }
         for number in sorted(own, key=lambda number: playbooks.get(number, ())):
             project, playbook = playbooks.get(number, (None, None))
             failure = _open_failure(own[number], last_results)
-            row = _row(own[number], failure, drifts.get(name), wanted.stale_before)
+            row = _row(own[number], failure, of_hosts.get(name, {}), wanted.stale_before)
             if not wanted.states or not set(wanted.states).isdisjoint(row["states"]):
                 rows[name, number] = {"host": host, "project": project or None, "playbook": playbook, **row}
     if wanted.with_recent:
@@ -121,21 +124,29 @@ def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, f
     return failure if failed > succeeded else None
 
 
-def _row(
-    aspects: Aspects, failure: sqlite3.Row | None, drift: sqlite3.Row | None, stale_before: float | None
-) -> Document:
+def _open_error(aspects: Aspects, of_host: Aspects) -> sqlite3.Row | None:
+    """Return the error that has kept a run from the host, unless one has reached it since."""
+    reached = aspects[RUN]["began"] if RUN in aspects else 0
+    errors = aspects.get(ERROR), of_host.get(ERROR)
+    return next((error for error in errors if error and error["number"] and error["began"] > reached), None)
+
+
+def _row(aspects: Aspects, failure: sqlite3.Row | None, of_host: Aspects, stale_before: float | None) -> Document:
     last, success = aspects.get(RUN), aspects.get(SUCCESS)
     if failure and last and success and last["id"] == success["id"]:
         last = failure
     succeeded = success["began"] if success else 0
     # A complete success has made the planned changes, and put back what had drifted.
     planned, drift = (
-        finding if finding and finding["began"] > succeeded else None for finding in (aspects.get(CHECK), drift)
+        finding if finding and finding["began"] > succeeded else None
+        for finding in (aspects.get(CHECK), of_host.get(DRIFT))
     )
     pending = sorted(row["result"] for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"])
+    error = _open_error(aspects, of_host)
     result = last["result"] if last else "never"
     conditions = {
         result: result not in ("ok", "partial"),
+        "error": error,
         "incomplete": result == "partial" and (failure or not success),
         "stale": stale_before is not None and result not in ("never", "reverted") and succeeded < stale_before,
         "pending": pending,
@@ -146,6 +157,7 @@ def _row(
         "states": [state for state in STATES if conditions.get(state)] or ["ok"],
         "last_run": last and _run(last),
         "last_success": success and _run(success),
+        "error": error and _run(error),
         "pending_handlers": pending,
         "planned": planned and _run(planned),
         "drift": drift and _run(drift),

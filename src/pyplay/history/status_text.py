@@ -49,6 +49,8 @@ def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
 
 def notes(row: Document) -> Iterator[str]:
     """Yield what is outstanding on the host of `row`."""
+    if row["error"]:
+        yield f"error in run {row['error']['id']}"
     if row["pending_handlers"]:
         yield f"pending: {', '.join(row['pending_handlers'])}"
     for key, verb, check in (("planned", "would change", "check"), ("drift", "drifted", "drift check")):

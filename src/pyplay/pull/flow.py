@@ -15,9 +15,10 @@ from typing import TYPE_CHECKING
 
 from pyplay.config.settings import load_settings
 from pyplay.diagnostics.errors import AuthorError, OptionsError
-from pyplay.inventory.patterns import HostNames
+from pyplay.inventory.patterns import HostNames, split_pattern
 from pyplay.pull.checkout import check_out
 from pyplay.pull.own_work import check_remote_has_all
+from pyplay.pull.updates import Updates
 from pyplay.source.state import state_directory
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -53,26 +54,46 @@ def pull(
         seconds = random.randint(0, request.sleep)  # noqa: S311  # it only spreads the load
         say(f"Sleeping for {seconds} seconds...")
         time.sleep(seconds)
-    with _locked(directory):
-        if request.purge:
-            _check_may_purge(request, directory)
-        repository = replace(request.repository, url=_outside(request.repository.url))
-        code, changed = check_out(repository, str(directory), caller, request.run.verbose)
-        if code and (not request.force or request.repository.verify_commit or not directory.is_dir()):
-            return code
-        if code:
-            say("The repository could not be updated; running the playbook that is already there.")
-        elif request.only_if_changed and not changed:
-            say("Repository has not changed, quitting.")
-            return 0
-        in_checkout = _request_in(directory, request.run, fqdn)
+    with _locked(directory) as lock:
+        inside = replace(caller, zygote=None, warnings=())
+        names = split_pattern(request.run.limit) if request.run.limit else _own_names(fqdn)
+        updates = Updates(directory, lock.with_suffix(".failed"), names, inside)
         try:
+            code, changed = _update(request, directory, caller)
+            may_run = not code or (request.force and not request.repository.verify_commit and directory.is_dir())
+            in_checkout = _request_in(directory, request.run, fqdn) if may_run else None
+        except AuthorError as error:
+            updates.failed(f"The pull has ended with the error `{error.diagnostics[0].code}`.")
+            raise
+        if not code:
+            updates.succeeded()
+            if request.only_if_changed and not changed:
+                say("Repository has not changed, quitting.")
+                return 0
+        try:
+            if in_checkout is None:
+                return code
+            if code:
+                say("The repository could not be updated; running the playbook that is already there.")
             with chdir(directory):
-                run_code = run(in_checkout, replace(caller, zygote=None, warnings=()))
+                run_code = run(in_checkout, inside)
         finally:
+            if code:  # after the run, so that the success of an old playbook does not hide it
+                updates.failed("The checkout could not be updated.")
             # Only after an update is the directory known to be a checkout.
             purge_code = _purge(request, directory, say) if request.purge and not code else 0
         return run_code or purge_code
+
+
+def _update(request: PullRequest, directory: Path, caller: Caller) -> tuple[int, bool]:
+    if request.purge:
+        _check_may_purge(request, directory)
+    repository = replace(request.repository, url=_outside(request.repository.url))
+    return check_out(repository, str(directory), caller, request.run.verbose)
+
+
+def _own_names(fqdn: str) -> list[str]:
+    return [form for name in (fqdn, socket.gethostname()) for form in (name, name.partition(".")[0])]
 
 
 def _directory(request: PullRequest, fqdn: str) -> Path:
@@ -88,7 +109,7 @@ def _directory(request: PullRequest, fqdn: str) -> Path:
 
 
 @contextmanager
-def _locked(directory: Path) -> Generator[None]:
+def _locked(directory: Path) -> Generator[Path]:
     """Keep this user's other pulls out of `directory`. The lock lies outside it, since it may be purged."""
     name = hashlib.sha256(os.fsencode(directory)).hexdigest()[:16]
     path = Path(state_directory(os.environ), "pull", f"{name}.lock")
@@ -107,17 +128,16 @@ def _locked(directory: Path) -> Generator[None]:
             raise AuthorError.of(
                 "pull-running", message, help="nothing was done; try again when it has ended"
             ) from None
-        yield
+        yield path
 
 
 def _request_in(directory: Path, run: RunRequest, fqdn: str) -> RunRequest:
     """Return `run` as it must read inside the checkout: on this machine only, and with the caller's files."""
-    names = [form for name in (fqdn, socket.gethostname()) for form in (name, name.partition(".")[0])]
     return replace(
         run,
         playbooks=_playbooks(directory, run.playbooks, fqdn),
         connection=run.connection or "local",
-        limit=run.limit or HostNames(",".join(dict.fromkeys(["localhost", *names, "127.0.0.1"]))),
+        limit=run.limit or HostNames(",".join(dict.fromkeys(["localhost", *_own_names(fqdn), "127.0.0.1"]))),
         extra_vars=[f"@{_outside(text[1:])}" if text.startswith("@") else text for text in run.extra_vars],
         vault_id=[
             label + at + _outside(source) for label, at, source in (text.rpartition("@") for text in run.vault_id)

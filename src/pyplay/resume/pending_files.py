@@ -98,7 +98,6 @@ class PendingFiles:
             ):
                 stored = json.load(file)
                 self.labels[key], handlers[key] = str(stored["handler"]), str(stored["notifier"])
-                self.log(host, key, is_pending=True)
         return handlers
 
     def is_of_an_apply(self, host: str, key: str) -> bool:

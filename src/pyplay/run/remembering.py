@@ -8,7 +8,7 @@ from time import time
 from typing import TYPE_CHECKING, Any, Self
 
 from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.diagnostics.errors import AuthorError, PyplayError
+from pyplay.diagnostics.errors import AuthorError, InventoryError, PyplayError
 from pyplay.run.request import RunRequest
 from pyplay.source.state import state_directory
 from pyplay.startup.fork_safety import cached_property
@@ -82,6 +82,12 @@ class Remembering:
             self._run.recorder.drift_found(
                 host, ("ok" if of_all_stacks else "partial") if status == "probed" else status, count
             )
+
+    def update_ended(self, hosts: Sequence[str], summary: str, *, has_failed: bool) -> None:
+        """Note whether a pull has a playbook that is up to date. `hosts` are the names of its machine."""
+        self._ending = "failed" if has_failed else "ok", None, summary
+        if self._run is not None:
+            self._run.recorder.error_changed("", hosts, has_failed=has_failed)
 
     def __enter__(self) -> Self:
         return self
@@ -204,6 +210,8 @@ class _WatchedRun:
             message = "\n".join(diagnostic.message for diagnostic in error.diagnostics)
         elif error is not None and outcome == "error":
             message = str(error) if isinstance(error, PyplayError) else f"{type(error).__name__}: {error}"
+        if outcome == "error" and not isinstance(error, InventoryError):
+            self._note_missed_hosts()
         failure = self.recorder.end(outcome, code, summary=summary, error=self._project.secrets.mask(message))
         if failure is not None:
             self._remark(f"The run is not in the history: cannot write in {self._state}: {failure.strerror}")
@@ -217,6 +225,17 @@ class _WatchedRun:
             return
         if settings.history_url:
             self._share()
+
+    def _note_missed_hosts(self) -> None:
+        """Record the hosts that a real run of playbooks might have reached. Those of its plays may be unknown."""
+        from pyplay.inventory.patterns import names_within  # noqa: PLC0415  # not before the zygote is forked
+
+        project = self._project
+        if self._kind in ("run", "apply") and not (self._words or project.request.check):
+            with suppress(AuthorError):  # the inventory is broken, too
+                hosts = [*names_within(project.inventory, project.options.limit or "all")]
+                for playbook in project.request.playbooks:
+                    self.recorder.error_changed(playbook, hosts, has_failed=True)
 
     def _share(self) -> None:
         from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history

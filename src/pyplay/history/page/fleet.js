@@ -2,6 +2,8 @@ const { fleet, rows, runs } = data;
 const STATES = Object.keys(fleet.totals);
 const moment = (time) => `${time.slice(0, 16).replace("T", " ")} UTC`;
 const muted = (text) => text && element("p", "muted", text);
+const legend = element("div", "legend", element("span", "", "Recent runs:"),
+  ...["ok", "changed", "partial", "failed", "unreachable", "interrupted", "reverted"].map(badge));
 
 function who(run) {
   if (!/^https?:\/\//.test(run.job_url)) return run.user;
@@ -43,7 +45,7 @@ function update() {
     && (row.playbook ?? "").toLowerCase().includes(playbook) && (!state || row.states.includes(state)));
   byId("count").textContent = `${number(shown.length)} of ${number(rows.length)} rows`;
   byId("fleet").lastElementChild.replaceChildren(...(shown.length
-    ? table(["Host", "State", "Recent runs", "Last run", "Last success"], shown, 50, cells)
+    ? [legend, ...table(["Host", "State", "Recent runs", "Last run", "Last success"], shown, 50, cells)]
     : [element("p", "empty", "Nothing matches the filters.")]));
 }
 
