@@ -47,7 +47,7 @@ def test_a_debug_playbook_loads_no_ssh_and_no_live_output(tmp_path: Path, invent
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)
     names = imported("-i", inventory, str(path))
-    assert not packages(names) & {"asyncssh", "cryptography", "rich", "matplotlib"}
+    assert not packages(names) & {"asyncssh", "cryptography", "rich", "matplotlib", "passlib", "bcrypt"}
     assert "pyplay.report.live.screen" not in names
 
 

@@ -6,31 +6,25 @@ from typing import Any
 
 import pytest
 
-from pyplay.templating.filters import crypt, passwords
+from pyplay.templating.filters import passwords
 from pyplay.templating.filters.errors import FilterError
 
 
-@pytest.mark.parametrize("rounds", [1000, 5000, 1234])
-@pytest.mark.parametrize("salt", ["a", "saltsalt"])
-@pytest.mark.parametrize("password", ["", "a", "secret", "x" * 70, "é" * 40])
-def test_our_code_and_libcrypt_agree(password: str, salt: str, rounds: int) -> None:
-    data = password.encode()
-    mark = "" if rounds == 5000 else f"rounds={rounds}$"
-    if crypt.libcrypt(data, "$6$a") is None:
-        pytest.skip("no libcrypt here")
-    assert crypt.sha512_crypt(data, salt, rounds) == crypt.libcrypt(data, f"$6${mark}{salt}")
-    assert crypt.sha256_crypt(data, salt, rounds) == crypt.libcrypt(data, f"$5${mark}{salt}")
-    assert crypt.md5_crypt(data, salt) == crypt.libcrypt(data, f"$1${salt}")
-
-
-def hash_without_libcrypt(password: str, scheme: str, salt: str, rounds: int | None = None) -> str:
-    return passwords.hash_password(password, passwords.SCHEMES[scheme], salt, rounds, libcrypt=lambda *_: None)
-
-
-def test_hash_without_libcrypt() -> None:
-    expected = "$5$saltstring$5B8vYYiY.CVt1RlTTf8KbXBH3hsxY/GNooZaBBGWEc5"
-    assert hash_without_libcrypt("Hello world!", "sha256", "saltstring", rounds=5000) == expected
-    assert hash_without_libcrypt("secret", "md5", "saltsalt") == "$1$saltsalt$9xy1btjgzLYfb7hivXtC//"
+@pytest.mark.parametrize(("password", "scheme", "salt", "rounds", "ident", "expected"), [
+    ("", "sha512", "a", 5000, None, "$6$a$Z6IPkDduHdwavesVY2NFMpOHkigshxPYdhfLg0D3A7/XFQcso9RV2E8qczyJ2su.dj6RRLaTpvgwN1rZfK0I9."),
+    ("é" * 40, "sha512", "0123456789abcdef", 1234, None, "$6$rounds=1234$0123456789abcdef$/2ujIRcs96yUYcdOeG2SJm/E9oZ52U0OR318csniKF.Z1bEcUOjKSPPcF4gF88isIEITq3FZX5s76oqpKc/oQ."),
+    ("Hello world!", "sha256", "saltstring", 5000, None, "$5$saltstring$5B8vYYiY.CVt1RlTTf8KbXBH3hsxY/GNooZaBBGWEc5"),
+    ("\udcffa", "sha256", "./", 1, None, "$5$rounds=1000$./$rcfUqe964ABTRZXjwa3fokkG5950sKfh3108VFYTei8"),
+    ("secret", "md5", "saltsalt", None, None, "$1$saltsalt$9xy1btjgzLYfb7hivXtC//"),
+    ("€" * 70, "md5", "a", 9, None, "$1$a$GFzovOC1q5JEov8nC/w4Z/"),
+    ("secret", "bcrypt", "abcdefghijklmnopqrstuu", 4, "2y", "$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW"),
+    ("", "bcrypt", "abcdefghijklmnopqrstu9", 5, "2a", "$2a$05$abcdefghijklmnopqrstuu0oImNDIy4flhldV9YqunRgBAePKmw7m"),
+    ("a" + "€" * 30, "bcrypt", "abcdefghijklmnopqrstuA", 4, None, "$2b$04$abcdefghijklmnopqrstu.iSOAeT.83/Bi3ewNmM4mB0LjF5Er.GC"),
+    ("ab" * 150, "bcrypt", "abcdefghijklmnopqrstu.", 4, "2a", "$2a$04$abcdefghijklmnopqrstu.f.P3w/QfHdZo5Zr2/ue1rHCN354WzAe"),
+])  # fmt: skip
+def test_a_hash_is_that_of_crypt(password, scheme, salt, rounds, ident, expected) -> None:
+    """Source: libxcrypt's crypt(3) on Debian 12."""
+    assert passwords.password_hash(password, scheme, salt, rounds=rounds, ident=ident) == expected
 
 
 def test_default_rounds_are_written_down_and_the_salt_is_the_one_given() -> None:
@@ -46,23 +40,11 @@ def test_the_same_salt_gives_the_same_hash_and_no_salt_a_new_one() -> None:
     assert first[1] != second[1]
 
 
-def test_bcrypt_comes_from_the_system() -> None:
-    if crypt.libcrypt(b"x", "$2b$04$" + "a" * 21 + "u") is None:
-        pytest.skip("this crypt(3) has no bcrypt")
-    assert passwords.password_hash("secret", "bcrypt", "abcdefghijklmnopqrstuu", rounds=4, ident="2y").startswith(
-        "$2y$04$abcdefghijklmnopqrstuu"
-    )
-
-
-def test_bcrypt_without_the_system_says_what_to_do() -> None:
-    with pytest.raises(FilterError, match="does not support bcrypt"):
-        hash_without_libcrypt("secret", "bcrypt", "." * 22)
-
-
 @pytest.mark.parametrize(("arguments", "message"), [
     (("secret", "bcrypt", None, None, 99), "4 to 31"),
     (("secret", "bcrypt", None, None, 4, "9z"), "ident"),
     (("a\0b",), "NUL"),
+    (("a" * 4097,), "4097 bytes is too long"),
     ((["a"],), "not list"),
     (("x", "sha512", "a", None, "many"), "number"),
 ])  # fmt: skip

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from functools import lru_cache
+from typing import Any
 
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
-from pyplay.templating.filters import crypt
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    Crypt = Callable[[bytes, str], str | None]
-
+_SALT_ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 _SALT_CHARACTERS = re.compile(r"[./0-9A-Za-z]*")
+_BCRYPT_ALPHABET = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+_BCRYPT_PASSWORD_BYTES = 72
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +22,7 @@ class Scheme:
     """A password hash scheme, with its limits and defaults. The default rounds are those of passlib.
 
     `rounds` is the allowed range. `exact_salt` says whether the salt must have exactly `salt_length` characters.
-    `idents` are the identifiers that may start a hash, such as the 6 in `$6$`; the first is the default.
+    `idents` are the variants to choose from, such as the 2b in `$2b$`; the first is the default.
     """
 
     name: str
@@ -36,9 +34,9 @@ class Scheme:
 
 
 SCHEMES = {
-    "sha512": Scheme("sha512", 16, 656_000, (1000, 999_999_999), idents=("6",)),
-    "sha256": Scheme("sha256", 16, 535_000, (1000, 999_999_999), idents=("5",)),
-    "md5": Scheme("md5", 8, None, idents=("1",)),
+    "sha512": Scheme("sha512", 16, 656_000, (1000, 999_999_999)),
+    "sha256": Scheme("sha256", 16, 535_000, (1000, 999_999_999)),
+    "md5": Scheme("md5", 8, None),
     "bcrypt": Scheme("bcrypt", 22, 12, (4, 31), exact_salt=True, idents=("2b", "2a", "2y")),
 }
 ALIASES = {"blowfish": "bcrypt", "sha512_crypt": "sha512", "sha256_crypt": "sha256", "md5_crypt": "md5"}
@@ -78,7 +76,7 @@ def find_scheme(hashtype: str) -> Scheme:
 def new_salt(length: int) -> str:
     """Return a random salt of `length` characters."""
     source = inputs.random_source("salt")
-    return "".join(source.choice(crypt.ALPHABET) for _ in range(length))
+    return "".join(source.choice(_SALT_ALPHABET) for _ in range(length))
 
 
 def resolve_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
@@ -131,41 +129,33 @@ def _validate_rounds(scheme: Scheme, rounds: Any) -> int | None:
     return min(max(number, low), high)  # Drepper's specification clamps values outside the range
 
 
-def hash_password(
-    password: str,
-    scheme: Scheme,
-    salt: str,
-    rounds: int | None,
-    ident: str | None = None,
-    *,
-    libcrypt: Crypt = crypt.libcrypt,
-) -> str:
-    """Hash `password` with the system's crypt(3) if that supports the scheme, and otherwise in Python.
-
-    There is no Python fallback for bcrypt. Raises FilterError.
-    """
+@lru_cache(256)  # hashing is slow by design, and many hosts often ask for the same hash
+def hash_password(password: str, scheme: Scheme, salt: str, rounds: int | None, ident: str | None = None) -> str:
+    """Return the hash that crypt(3) makes of `password`, with a valid `salt` and `rounds`. Raises FilterError."""
     data = password.encode("utf-8", "surrogateescape")
     if b"\0" in data:
         raise FilterError("a password cannot contain a NUL character")
     if scheme.name == "bcrypt":
-        return _bcrypt(data, scheme, salt, rounds or 12, ident, libcrypt=libcrypt)
-    setting = f"${scheme.idents[0]}${'' if rounds in {None, crypt.SHA_DEFAULT_ROUNDS} else f'rounds={rounds}$'}{salt}"
-    native = libcrypt(data, setting)
-    if native is not None:
-        return native
-    if scheme.name == "md5":
-        return crypt.md5_crypt(data, salt)
-    function = crypt.sha512_crypt if scheme.name == "sha512" else crypt.sha256_crypt
-    return function(data, salt, rounds or crypt.SHA_DEFAULT_ROUNDS)
+        return _bcrypt(data, scheme, salt, rounds or 12, ident or scheme.idents[0])
+    import passlib.exc  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]  # slow to import
+    import passlib.hash  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
 
-
-def _bcrypt(data: bytes, scheme: Scheme, salt: str, rounds: int, ident: str | None, *, libcrypt: Crypt) -> str:
-    variant = ident or scheme.idents[0]
-    if variant not in scheme.idents:
-        raise FilterError(f"unknown ident {variant!r}", help=f"one of {', '.join(scheme.idents)}")
-    native = libcrypt(data, f"${variant}${rounds:02}${salt}")
-    if native is None:
+    hasher = getattr(passlib.hash, f"{scheme.name}_crypt").using(salt=salt)
+    try:
+        return (hasher if rounds is None else hasher.using(rounds=rounds)).hash(data)
+    except passlib.exc.PasswordSizeError as error:
         raise FilterError(
-            "this system's crypt(3) does not support bcrypt", help="use sha512, or install libxcrypt on the controller"
-        )
-    return native
+            f"a password of {len(data)} bytes is too long",
+            help="raise the limit with the environment variable PASSLIB_MAX_PASSWORD_SIZE",
+        ) from error
+
+
+def _bcrypt(data: bytes, scheme: Scheme, salt: str, rounds: int, ident: str) -> str:
+    """Call the bcrypt library itself: passlib's wrapper around it breaks with some pairs of their versions."""
+    if ident not in scheme.idents:
+        raise FilterError(f"unknown ident {ident!r}", help=f"one of {', '.join(scheme.idents)}")
+    import bcrypt  # noqa: PLC0415  # few runs need it
+
+    # The library refuses what crypt(3) ignores: the last four bits of the salt, and the end of a long password.
+    salt = salt[:-1] + _BCRYPT_ALPHABET[_BCRYPT_ALPHABET.index(salt[-1]) & 0b110000]
+    return bcrypt.hashpw(data[:_BCRYPT_PASSWORD_BYTES], f"${ident}${rounds:02}${salt}".encode()).decode()
