@@ -18,8 +18,11 @@ def distance(left: str, right: str, limit: int) -> int:
     An edit inserts, deletes or replaces a character, or swaps two adjacent ones.
     Source: the optimal string alignment distance.
     """
-    if abs(len(left) - len(right)) > limit:
+    # Most pairs are ruled out here. An edit changes the length by at most one, and the set of letters by at most two.
+    if abs(len(left) - len(right)) > limit or len(set(left).symmetric_difference(right)) > 2 * limit:
         return limit + 1
+    start = next((index for index, (a, b) in enumerate(zip(left, right, strict=False)) if a != b), 0)
+    left, right = left[start:], right[start:]
     row_above: list[int] = []
     row = list(range(len(right) + 1))
     for i, a in enumerate(left, 1):

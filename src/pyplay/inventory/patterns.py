@@ -18,7 +18,7 @@ from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.inventory.members import Host
     from pyplay.inventory.model import Inventory
@@ -35,6 +35,9 @@ class HostNames(str):
     """A limit that lists hosts, separated by commas. None of its names stands for a group or is a pattern."""
 
     __slots__ = ()
+
+
+_UNMATCHED = "the host pattern '{}' matches no host or group"
 
 
 def select(
@@ -139,35 +142,47 @@ def _matching_names(inventory: Inventory, pattern: str | Sequence[str], on_warni
     """Return the names of the hosts for `pattern`, cached until the inventory changes."""
     cache = inventory.cache()
     key = ("pattern", pattern if isinstance(pattern, str) else tuple(pattern))
-    cached: tuple[list[str], list[Diagnostic]] | None = cache.get(key)
+    cached: tuple[list[str], list[str]] | None = cache.get(key)
     if cached is None:
-        warnings: list[Diagnostic] = []
-        cached = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, warnings.append), warnings)
-    for warning in cached[1]:
-        read_log.note(read_log.PATTERN, warning.message)
+        parts: list[str] = []
+        cached = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, parts.append), parts)
+    names, unmatched = cached
+    for part in unmatched:
+        read_log.note(read_log.PATTERN, _UNMATCHED.format(part))
     if inventory.unfilled and read_log.READS.get() is not None:
         _note_unfilled_groups(inventory, pattern)
-    if on_warning and inventory.mismatch != "ignore":
-        if cached[1] and inventory.mismatch == "error":
-            raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in cached[1]])
-        for warning in cached[1]:
+    if unmatched and on_warning and inventory.mismatch != "ignore":
+        warnings = [_unmatched_warning(inventory, part, origin_of(pattern)) for part in unmatched]
+        if inventory.mismatch == "error":
+            raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in warnings])
+        for warning in warnings:
             on_warning(warning)
-    return cached[0]
+    return names
+
+
+def _unmatched_warning(inventory: Inventory, part: str, origin: Origin | None) -> Diagnostic:
+    """Return the warning about a `part` of a pattern that matches no host or group."""
+    cache, key = inventory.cache(), ("unmatched", part)
+    if key not in cache:
+        cache[key] = did_you_mean(part, [*inventory.groups, *inventory.hosts]) if len(inventory.hosts) <= 2000 else ""
+    return Diagnostic("unmatched-pattern", _UNMATCHED.format(part), origin, help=cache[key], severity=Severity.WARNING)
 
 
 def _note_unfilled_groups(inventory: Inventory, pattern: str | Sequence[str]) -> None:
     """Note the groups from which `pattern` takes its hosts, if a script has left them empty."""
-    match = _Matcher(inventory, origin_of(pattern), lambda _warning: None)
+    match = _Matcher(inventory, origin_of(pattern), lambda _part: None)
     for part in (part for part in split_pattern(pattern) if part not in ("all", "*") and part[0] != "!"):
         for group in filter(match.compile(match.subscript(part.removeprefix("&"))[0]), inventory.groups):
             for name in inventory.unfilled.intersection(inventory.descendants(group)):
                 read_log.note(read_log.PATTERN, read_log.UNFILLED.format(name))
 
 
-def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warning: OnWarning) -> list[str]:
+def _evaluate(
+    inventory: Inventory, parts: list[str], pattern: object, on_unmatched: Callable[[str], None]
+) -> list[str]:
     """Take the union of the plain parts, intersect it with each `&` part, and subtract each `!` part."""
     plain = [part for part in parts if part[0] not in "!&"] or ["all"]
-    match = _Matcher(inventory, origin_of(pattern), on_warning)
+    match = _Matcher(inventory, origin_of(pattern), on_unmatched)
     if parts == ["all"]:
         return match("all")
     names: dict[str, None] = {}
@@ -188,8 +203,8 @@ def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warnin
 class _Matcher:
     """Finds the hosts for one part of a pattern."""
 
-    def __init__(self, inventory: Inventory, origin: Origin | None, on_warning: OnWarning) -> None:
-        self.inventory, self.origin, self.on_warning = inventory, origin, on_warning
+    def __init__(self, inventory: Inventory, origin: Origin | None, on_unmatched: Callable[[str], None]) -> None:
+        self.inventory, self.origin, self.on_unmatched = inventory, origin, on_unmatched
 
     def __call__(self, part: str) -> list[str]:
         """Return the names of the hosts that match `part`. The caller has already removed any leading `!` or `&`."""
@@ -243,7 +258,7 @@ class _Matcher:
                 names.update(dict.fromkeys(inventory.hosts_in(group)))
         names.update(dict.fromkeys(host for host in inventory.hosts if matches(host)))
         if not names and not any(map(matches, inventory.groups)):
-            self.warn_unmatched(text)
+            self.on_unmatched(text)
         return list(names)
 
     def exact(self, name: str) -> list[str]:
@@ -258,7 +273,7 @@ class _Matcher:
         host = inventory.get_host(name)
         if host is not None:
             return [host.name]
-        self.warn_unmatched(name)
+        self.on_unmatched(name)
         return []
 
     def compile(self, text: str) -> Callable[[str], object]:
@@ -273,13 +288,6 @@ class _Matcher:
             return re.compile(source).match
         except re.error as error:
             raise self.error(f"the host pattern '{text}' is not a valid regular expression: {error}") from error
-
-    def warn_unmatched(self, text: str) -> None:
-        """Warn about a part that matches no host or group."""
-        candidates: Iterable[str] = [*self.inventory.groups, *self.inventory.hosts]
-        hint = did_you_mean(text, candidates) if len(self.inventory.hosts) <= 2000 else ""
-        message = f"the host pattern '{text}' matches no host or group"
-        self.on_warning(Diagnostic("unmatched-pattern", message, self.origin, help=hint, severity=Severity.WARNING))
 
     def error(self, message: str) -> InventoryError:
         """Return the error for a pattern that cannot be read."""

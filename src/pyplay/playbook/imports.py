@@ -32,6 +32,7 @@ class StaticImports:
 
     def __init__(self, workspace: Workspace, parse_list: ParseList, import_role: ImportRole) -> None:
         self.workspace, self.parse_list, self.import_role = workspace, parse_list, import_role
+        self.templated_count = 0  # the imports so far whose target depended on variables
 
     def expand(
         self, short: str, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
@@ -102,6 +103,7 @@ class StaticImports:
                 "no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name)
             )
             return None
+        self.templated_count += is_template(raw_name)
         with self.workspace.recording_errors():
             name = self.workspace.render_name(raw_name, context)
             return str(name).strip()

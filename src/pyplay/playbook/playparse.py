@@ -204,9 +204,12 @@ class PlayParser:
             **{name: own[name] for name in own.keys() & _VERBATIM_FIELDS},
         )
         self._check_order(own.get("order"), raw)
-        self._parse_sections(
-            play, raw, replace(start, play=play, addresses=AddressScope(play.address)).inherit(own).with_search_dirs()
-        )
+        with self.roles.handlers.skipping_hidden(play):
+            self._parse_sections(
+                play,
+                raw,
+                replace(start, play=play, addresses=AddressScope(play.address)).inherit(own).with_search_dirs(),
+            )
         play.flush_points.extend(self._make_flush_task(play) for _ in range(_FLUSH_POINTS))
         return play
 

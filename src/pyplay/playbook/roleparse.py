@@ -17,6 +17,7 @@ from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.fields import describe
 from pyplay.playbook.model import Block, Role, Task, TaskKind
 from pyplay.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
+from pyplay.playbook.role_handlers import HandlerParser, with_dependencies
 from pyplay.playbook.search import find_role, role_file, searched_for_role
 from pyplay.playbook.taskparse import TaskParser
 from pyplay.playbook.workspace import is_template
@@ -71,6 +72,7 @@ class RoleParser:
     def __init__(self, workspace: Workspace) -> None:
         self.workspace = workspace
         self.tasks = TaskParser(workspace, self.import_role)
+        self.handlers = HandlerParser(self.tasks)
         self._metas: dict[str, Mapping[str, Any]] = {}
 
     # ways to reference a role
@@ -205,7 +207,7 @@ class RoleParser:
         entry_context = inner if resolved else context.inherit_entry(use.values)
         meta_context = entry_context.enter_role(role, os.path.join(path, "meta", "main.yml"))  # noqa: PTH118  # str, not Path
         role.dependencies.extend(self._make_dependencies(role, meta, meta_context))
-        role.handlers.extend(self._parse_handlers(role, use, inner))
+        self._add_handlers(role, use, inner)
         role.tasks.extend(self._parse_tasks(role, use, meta, inner))
         return role
 
@@ -317,16 +319,12 @@ class RoleParser:
         parents = (role, *role.parents)
         return tuple(dependency for use in uses if (dependency := self.make(use, context, parents)) is not None)
 
-    def _parse_handlers(self, role: Role, use: RoleUse, context: Context) -> list[Block]:
+    def _add_handlers(self, role: Role, use: RoleUse, context: Context) -> None:
         file = role_file(self.workspace, role.path, "handlers", use.handlers_from)
-        if file is None:
-            if use.handlers_from != "main":
-                self._report_missing_file(role, "handlers", use.handlers_from, use)
-            return []
-        inner = context.enter_role(role, file).as_handler()
-        with self.workspace.recording_errors():
-            return [Block(tasks=self.tasks.parse_list(self.workspace.read(file), inner, file, None), role=role)]
-        return []
+        if file is not None:
+            self.handlers.add(role, context.enter_role(role, file).as_handler())
+        elif use.handlers_from != "main":
+            self._report_missing_file(role, "handlers", use.handlers_from, use)
 
     def _parse_tasks(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Block]:
         file = role_file(self.workspace, role.path, "tasks", use.tasks_from)
@@ -402,12 +400,12 @@ def _address_scope(use: RoleUse, fqcn: str, context: Context) -> AddressScope:
 
 def compile_role(role: Role) -> list[Block]:
     """Return the blocks of a role in the order in which they run: dependencies, own tasks, the end of the role."""
-    return [block for dependency in role.dependencies for block in compile_role(dependency)] + role.tasks
+    return [block for use in with_dependencies(role) for block in use.tasks]
 
 
 def role_handlers(role: Role) -> list[Block]:
     """Return the handlers of a role, with those of its dependencies first."""
-    return [block for dependency in role.dependencies for block in role_handlers(dependency)] + role.handlers
+    return [block for use in with_dependencies(role) for block in use.handlers]
 
 
 def _variable_files(directory: str) -> list[str]:
