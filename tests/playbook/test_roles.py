@@ -207,7 +207,7 @@ def test_a_given_file_name_is_tried_before_extensions_are_added(
     assert f"r : {found}" in project.order(play)
 
 
-def test_handlers_appear_for_each_use_and_those_of_dependencies_first(project: Project) -> None:
+def test_handlers_appear_for_the_first_and_last_use_and_those_of_dependencies_first(project: Project) -> None:
     files = {**role("a", deps="[b]"), **role("b")}
     for name in "ab":
         files[f"roles/{name}/handlers/main.yml"] = f"- ping:\n  name: h{name}\n"
@@ -215,7 +215,7 @@ def test_handlers_appear_for_each_use_and_those_of_dependencies_first(project: P
         "- hosts: all\n  roles: [a, a]\n  handlers:\n    - ping:\n      name: own\n  tasks:\n    - import_role: {name: b}\n",
         files,
     )
-    assert [t.name for t in project.flat(compile_handlers(play))] == ["hb", "ha", "hb", "ha", "own", "hb"]
+    assert [t.name for t in project.flat(compile_handlers(play))] == ["hb", "ha", "ha", "own", "hb"]
     assert [t.name for t in project.flat(role_handlers(play.roles[0]))] == ["hb", "ha"]
 
 

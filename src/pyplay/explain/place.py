@@ -119,6 +119,10 @@ class Place:
         """Return the names of all variables."""
         return (*self._shared.assigned, *self._scope.names())
 
+    def is_constant(self, _name: str, /) -> bool:
+        """Return False, so that lists and dicts are rendered afresh."""
+        return False
+
     def is_injected(self, _name: str, /) -> bool:
         """Return False: deprecations are for a run to report."""
         return False

@@ -53,6 +53,9 @@ class VarsView(NameView):
             raise KeyError(name)
         return self.templar.variable(name)
 
+    def __contains__(self, name: object) -> bool:
+        return name in self.local or (isinstance(name, str) and self.templar.scope.get(name) is not MISSING)
+
     def __iter__(self) -> Iterator[str]:
         return iter(dict.fromkeys([*self.local, *self.templar.scope.names()]))
 

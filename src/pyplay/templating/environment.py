@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import jinja2
 from jinja2.runtime import Macro
-from jinja2.sandbox import SandboxedEnvironment
+from jinja2.sandbox import SandboxedEnvironment, safe_range
 from jinja2.utils import Namespace, missing
 
 from pyplay.diagnostics.deprecated import deprecated
@@ -32,6 +32,7 @@ from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import ScopeContext, ScopedTemplate, globals_of
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.marks import is_lazy
+from pyplay.templating.memo import Memo, note_impure
 from pyplay.templating.omit import OMIT
 from pyplay.templating.rendering import RenderState
 from pyplay.templating.result_size import check_repetition
@@ -104,6 +105,7 @@ class JinjaEnvironment(SandboxedEnvironment):
             on_clock_read=owner.on_clock_read,
             secrets=owner.secrets,
             tolerate=owner.state.tolerate,
+            is_legacy=owner.accepts_legacy_syntax,
         )
         self.filters = table(
             "filter", filters, {**untyped_self.filters, **ENGINE_FILTERS}, short_name_finders.get("filter")
@@ -158,6 +160,8 @@ class JinjaEnvironment(SandboxedEnvironment):
             for value in (*args, *kwargs.values()) if kwargs else args:
                 if type(value) is Undefined and not is_lazy(obj):
                     return value
+        if not _is_pure_callable(obj):
+            note_impure()
         result = super().call(context, obj, *args, **kwargs)
         # If this was a method of a secret, such as `split` or `strftime`, then its result is secret, too. The sandbox
         # wraps the method `format`.
@@ -212,11 +216,18 @@ class JinjaEnvironment(SandboxedEnvironment):
     def _load_template(self, name: str, globals: Any) -> jinja2.Template:  # noqa: A002  # Jinja's name
         """Return the template file that an include, import or extends names."""
         del globals
+        note_impure()
         templar = self.owner.state.templar
         path = templar.find_template(name) if templar is not None else None
         if path is None:
             raise jinja2.TemplateNotFound(name, f"template file {name} not found")
         return self.owner.compile_file(path, self.options)
+
+
+def _is_pure_callable(obj: Any) -> bool:
+    """Whether a template that calls `obj` learns nothing from outside, as it does from `lookup`, `now` or a tag."""
+    owner = getattr(getattr(obj, "__wrapped__", obj), "__self__", None)
+    return isinstance(owner, (str, list, dict)) or isinstance(obj, Macro) or obj in (safe_range, dict, Namespace)
 
 
 @dataclass(frozen=True, slots=True)
@@ -310,6 +321,7 @@ class TemplateEnvironment:
         self.read_bytes = read_bytes
         self.on_clock_read = on_clock_read or (lambda: None)
         self.state = RenderState(self.secrets)
+        self.memo = Memo(self.secrets)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
         self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})
         self._compiled: dict[str, Compiled | PathTemplate] = {}
@@ -344,6 +356,7 @@ class TemplateEnvironment:
 
         `details` fill the placeholders in the warning's text.
         """
+        note_impure()
         sink = self.state.sink
         if sink is None:
             return

@@ -102,7 +102,7 @@ class LazyMap(dict[Any, Any]):
         return other | dict(self._render_all())
 
     def __eq__(self, other: object) -> bool:
-        return RAW_MAP.__eq__(self._render_all(), other)
+        return RAW_MAP.__eq__(self._render_all(), _rendered(other))
 
     def __ne__(self, other: object) -> bool:
         return not self == other
@@ -206,22 +206,22 @@ class LazyList(list[Any]):
         return LazyList(self._render, RAW_LIST.__mul__(self, times))._rendered_copy()
 
     def __eq__(self, other: object) -> bool:
-        return RAW_LIST.__eq__(self._render_all(), other)
+        return RAW_LIST.__eq__(self._render_all(), _rendered(other))
 
     def __ne__(self, other: object) -> bool:
         return not self == other
 
     def __lt__(self, other: Any) -> bool:
-        return RAW_LIST.__lt__(self._render_all(), other)
+        return RAW_LIST.__lt__(self._render_all(), _rendered(other))
 
     def __le__(self, other: Any) -> bool:
-        return RAW_LIST.__le__(self._render_all(), other)
+        return RAW_LIST.__le__(self._render_all(), _rendered(other))
 
     def __gt__(self, other: Any) -> bool:
-        return RAW_LIST.__gt__(self._render_all(), other)
+        return RAW_LIST.__gt__(self._render_all(), _rendered(other))
 
     def __ge__(self, other: Any) -> bool:
-        return RAW_LIST.__ge__(self._render_all(), other)
+        return RAW_LIST.__ge__(self._render_all(), _rendered(other))
 
     __hash__ = None
 
@@ -239,3 +239,8 @@ def members(value: LazyList) -> Iterator[Any]:
     It is a function rather than a method, so that templates cannot call it.
     """
     return RAW_LIST.__iter__(value._render_all())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # same module
+
+
+def _rendered(value: Any) -> Any:
+    """Return `value` ready to be compared. The comparisons of dict and list read the other side's items directly."""
+    return value._render_all() if issubclass(value.__class__, (LazyMap, LazyList)) else value  # noqa: SLF001  # same module

@@ -1,7 +1,8 @@
 """Tell `source.read_log` what templates read besides variables.
 
 The tables list what is known to depend only on its arguments, or to note its own reads. Everything else counts as the
-host's state. So a new function, or a plugin, can only make `--prune` keep too much.
+host's state. So a new function, or a plugin, can only make `--prune` keep too much. Nor does `memo` keep a value
+that was computed with one.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.read_log import FACT, GROUP, MEMBERSHIP, PRESENT, STATE, VARIABLE, note
 from pyplay.templating.lazy import RAW_MAP, LazyMap
 from pyplay.templating.marks import is_builtin_function
+from pyplay.templating.memo import note_impure
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -54,6 +56,7 @@ def noting_state(kind: str, name: str, function: Callable[..., Any]) -> Callable
     @functools.wraps(function)
     def call(*args: Any, **options: Any) -> Any:
         note(STATE, phrase)
+        note_impure()
         return function(*args, **options)
 
     return call

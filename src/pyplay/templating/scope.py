@@ -50,6 +50,10 @@ class Scope(Protocol):
         """Whether the value of `name` is a fact, and so comes from a host."""
         ...
 
+    def is_constant(self, name: str, /) -> bool:
+        """Whether the list or dict in `name` is never changed in place. A new value is then a new object."""
+        ...
+
 
 class MapScope:
     """A scope over one mapping."""
@@ -74,6 +78,11 @@ class MapScope:
 
     def is_fact(self, name: str, /) -> bool:
         """Return False: this scope has no facts."""
+        del name
+        return False
+
+    def is_constant(self, name: str, /) -> bool:
+        """Return False: the mapping belongs to the caller."""
         del name
         return False
 
@@ -112,6 +121,10 @@ class OverlayScope:
             return self._base.is_fact(name)
         is_item = name in (extra.get("ansible_loop_var"), extra.get("ansible_index_var"))
         return not is_item and name.removeprefix("ansible_") in extra.get("ansible_facts", ())
+
+    def is_constant(self, name: str, /) -> bool:
+        """Whether `name` is a constant of the scope below. An overlay may hold a result that is still being built."""
+        return name not in self._extra and self._base.is_constant(name)
 
 
 class SelfReference(Trusted):

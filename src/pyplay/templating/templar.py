@@ -24,6 +24,7 @@ from pyplay.templating.context import VarsView
 from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
+from pyplay.templating.memo import INPUTS, Inputs, note_impure
 from pyplay.templating.noted_reads import NOTED_MAPS
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import MAY_HOLD_INTEGERS, check_integers
@@ -198,7 +199,7 @@ class Templar:
         if kind in ATOMS:
             return value
         if kind is Trusted:
-            return self._render_template(value) if has_template(value) else value
+            return self._recall_or_render(value) if has_template(value) else value
         if kind in _MAPS:
             return (
                 self._lazy_map_tracking_secrets(value)
@@ -270,6 +271,8 @@ class Templar:
             return LazyList(self.render, cast("list[Any]", value))
         if type(value) is tuple:
             return tuple(self.render(item) for item in cast("tuple[Any, ...]", value))
+        if not isinstance(value, (str, Undefined)):
+            note_impure()  # `hostvars`, an unknown of a plan, or an object of a plugin
         return value.rendered(self.render) if isinstance(value, Placeholder) else value
 
     def _render_secret(self, value: Secret) -> Any:
@@ -285,6 +288,10 @@ class Templar:
     def variable(self, name: str) -> Any:
         """Return the variable or global `name`, rendered as by `render`, or Jinja's `missing` if there is none."""
         raw = self.scope.get(name)
+        if (inputs := INPUTS.get()) is not None:
+            inputs[name] = raw
+            if name == "vars" or (isinstance(raw, (dict, list, tuple)) and not self.scope.is_constant(name)):
+                note_impure()
         if name[:8] == _FACT_PREFIX or name in _DEPRECATED_NAMES:
             self._warn_if_deprecated(name, raw)
         if raw is MISSING:
@@ -300,10 +307,11 @@ class Templar:
     def _render_variable(self, name: str, raw: Any) -> Any:
         kind = raw.__class__
         if kind is Trusted:
-            return self._render_template(raw, name) if has_template(raw) else raw
+            return self._recall_or_render(raw, name) if has_template(raw) else raw
         if kind is Computed:
             return raw
         if kind is SelfReference:
+            note_impure()
             is_rendering = any(label == name for _, _, label in self.environment.state.stack)
             return missing if is_rendering else self._render_template(raw, name)
         if name in NOTED_MAPS and READS.get() is not None and isinstance(raw, dict):
@@ -381,6 +389,25 @@ class Templar:
         except UnstorableError as error:
             self._raise_error(error, template)
 
+    def _recall_or_render(self, template: str, name: str = "") -> Any:
+        """Like `_render_template`, but reuse an earlier result if that is sure to be the same. See `memo`."""
+        return self.environment.memo.value_of(
+            template, lambda: self._render_template(template, name), self._are_current
+        )
+
+    def _are_current(self, inputs: Inputs) -> bool:
+        """Whether each of the variables `inputs` has that raw value here."""
+        if READS.get() is not None and not NOTED_MAPS.keys().isdisjoint(inputs):
+            return False  # only rendering notes which of their keys are read
+        get, expects_short = self.scope.get, self.environment.secrets.expects_short
+        for name, earlier in inputs.items():
+            raw = get(name)
+            if raw is not earlier and not (type(raw) is type(earlier) is str and raw == earlier):
+                return False
+            if expects_short:  # `true` may be a secret on this host alone
+                self._track_short_variable(name, raw, raw)
+        return True
+
     def _render_template(self, template: str, name: str = "") -> Any:
         try:
             compiled = self.environment.compile_text(template)
@@ -397,6 +424,7 @@ class Templar:
         stack = state.stack
         entry = (id(self.scope), id(template), name or template)
         if entry in stack or len(stack) >= MAX_DEPTH:
+            note_impure()
             return deferred_error(_nesting_error(stack, entry, template))
         outer = state.enter(template, self.notices)
         stack.append(entry)
@@ -409,6 +437,7 @@ class Templar:
         except PyplayError as error:
             if type(error) not in (TemplateError, UndefinedError):  # such as the use of an unknown value in a plan
                 raise
+            note_impure()  # it may be a timeout
             value = deferred_error(error)
         except RecursionError as error:
             raise _nesting_error(stack[:-1], entry, template) from error

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.templating.memo import note_impure
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import is_template
 from pyplay.templating.templar import Templar
@@ -36,6 +37,7 @@ class WarningTemplar(Templar):
         raw = self.scope.get(name)
         if raw is not MISSING:
             for text in _find_untrusted_templates(raw):
+                note_impure()
                 self._report(f"Encountered untrusted template in variable '{name}': {text[:80]}")
         return super().variable(name)
 

@@ -127,6 +127,8 @@ def undefined_member(value: Any, depth: int) -> Undefined | None:
 
 def _convert_items(value: dict[Any, Any], convert: Converter, cache: ConversionCache) -> list[tuple[Any, Any]]:
     """Return the items of a mapping with `convert` applied to the values, once per container."""
+    if len(value) == 0:  # this also makes the variables that a plugin hands back list their names
+        return []
     raws = list(RAW_MAP.values(value))  # before rendering, because aliases are identified by their raw objects
     return [
         (key, member if type(member) in ATOMS else _convert_once(raw, member, convert, cache))

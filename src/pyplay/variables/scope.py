@@ -171,6 +171,11 @@ class VariableScope:
         source = self.source_of(name)
         return source is not None and (source.layer in _FACT_LAYER_NAMES or (self._merging and is_map(source.value)))
 
+    def is_constant(self, name: str, /) -> bool:
+        """Return True: the layers only ever replace a value."""
+        del name
+        return True
+
     def _layers(self, name: str | None) -> Iterator[tuple[Layer, Values]]:
         """Yield (layer, mapping) for each mapping that may contain `name`, highest precedence first.
 

@@ -106,6 +106,10 @@ class _WorkerScope:
     def is_injected(self, name: str, /) -> bool:
         return self._service.is_injected(name)
 
+    def is_constant(self, name: str, /) -> bool:
+        del name
+        return False
+
     def is_fact(self, name: str, /) -> bool:
         return self._service.is_fact(name)
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Self, cast
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.templating.context import NameView, ScopeContext, VarsView
+from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import RAW_MAP, LazyMap
 from pyplay.templating.scope import MISSING
 from pyplay.templating.values import defined_members
@@ -21,6 +22,7 @@ from pyplay.variables.magic import FALLBACKS
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+    from pyplay.plugins.api.managers import InventoryManager
     from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
 
@@ -31,26 +33,74 @@ class _Unread(str):
     __slots__ = ()
 
 
+_REST = _Unread("(the names that are not listed yet)")
+
+
+def _after_listing(method: Callable[..., Any]) -> Any:
+    """Return `method` of `LazyMap` as a method of `_Variables` that needs all names."""
+
+    def call(self: _Variables, /, *args: Any, **kwargs: Any) -> Any:
+        self.list_names()
+        return method(self, *args, **kwargs)
+
+    return call
+
+
 class _Variables(LazyMap):
-    """A dict of `names` in the view `pyplay_view`, whose values come from `read`."""
+    """A dict of the variables in the view `pyplay_view`, whose values come from `read`.
 
-    __slots__ = ("pyplay_view",)
+    Listing thousands of names costs far more than reading a few, so that waits until a plugin uses the dict as a whole.
+    """
 
-    def __init__(self, view: Any, names: Iterable[str], read: Callable[[str], Any]) -> None:
-        unread = {name: _Unread(name) for name in names}
-        super().__init__(lambda value: read(str(value)) if type(value) is _Unread else value, unread)
+    __slots__ = ("_is_listed", "pyplay_view")
+
+    def __init__(self, view: Any, read: Callable[[str], Any]) -> None:
+        # The dict must not be empty: `json` would write `{}` without calling any method.
+        super().__init__(lambda value: read(str(value)) if type(value) is _Unread else value, {_REST: _REST})
         self.pyplay_view: Any = view
+        self._is_listed = False
 
-    def _is_unlisted(self, name: Any) -> bool:
+    def _names(self) -> Iterable[str]:
+        return self.pyplay_view
+
+    def _is_defined(self, name: str) -> bool:
+        return name in self.pyplay_view
+
+    def _is_unlisted(self, name: str) -> bool:
         """Whether `name` can be read, although iterating does not yield it."""
         del name
         return False
 
+    def list_names(self) -> None:
+        """Give the dict all its keys."""
+        if not self._is_listed:
+            members: dict[Any, Any] = {name: _Unread(name) for name in self._names()}
+            members |= self.touched()
+            RAW_MAP.clear(self)
+            RAW_MAP.update(self, members)
+            self._is_listed = True
+
+    __len__ = _after_listing(LazyMap.__len__)
+    __iter__ = _after_listing(LazyMap.__iter__)
+    __reversed__ = _after_listing(LazyMap.__reversed__)
+    __delitem__ = _after_listing(LazyMap.__delitem__)
+    _render_all = _after_listing(LazyMap._render_all)  # noqa: SLF001  # the base class
+    keys = _after_listing(LazyMap.keys)
+    pop = _after_listing(LazyMap.pop)
+    popitem = _after_listing(LazyMap.popitem)
+    setdefault = _after_listing(LazyMap.setdefault)
+    clear = _after_listing(LazyMap.clear)
+
+    def __bool__(self) -> bool:
+        return "playbook_dir" in self or bool(len(self))  # spares `task_vars or {}` the listing
+
     def __contains__(self, name: object) -> bool:
-        return RAW_MAP.__contains__(self, name) or self._is_unlisted(name)
+        if RAW_MAP.__contains__(self, name):
+            return True
+        return isinstance(name, str) and (self._is_unlisted(name) if self._is_listed else self._is_defined(name))
 
     def __missing__(self, name: Any) -> Any:
-        if not self._is_unlisted(name):
+        if name not in self:
             raise KeyError(name)
         return _Unread(name)
 
@@ -66,7 +116,7 @@ class _Variables(LazyMap):
         """Return a copy, without reading anything."""
         other = RAW_MAP.__new__(type(self))
         LazyMap.__init__(other, self._render, dict(RAW_MAP.items(self)))
-        other.pyplay_view = self.pyplay_view
+        other.pyplay_view, other._is_listed = self.pyplay_view, self._is_listed  # noqa: SLF001  # the same class
         return other
 
     __copy__ = copy
@@ -88,25 +138,41 @@ class TaskVars(_Variables):
     def of(cls, templar: Any, check: Callable[[Any], None] = lambda _: None) -> TaskVars:
         """Return the variables of `templar`. `check` is called with each value that the plugin reads."""
         scope, view = templar.scope, VarsView(templar)
-        names = [name for name in scope.names() if name != "vars"]
 
         def read(name: str) -> Any:
             if name == "vars":
-                return cls(view, names, read)
+                return _InnerVars(view, read)
             raw = scope.get(name)
             check(raw)
             return decrypted_copy(raw, templar)
 
-        connection = [name for name in ("ansible_connection", "ansible_host") if scope.get(name) is not MISSING]
-        return cls(view, (*names, *connection, "vars"), read)
+        return cls(view, read)
 
     @property
     def scope(self) -> Scope:
         """The scope that the variables come from."""
         return self.pyplay_view.templar.scope
 
-    def _is_unlisted(self, name: Any) -> bool:
-        return name in FALLBACKS and self.scope.get(name) is not MISSING
+    def _names(self) -> Iterable[str]:
+        return (*self.scope.names(), *filter(self._is_defined, ("ansible_connection", "ansible_host", "vars")))
+
+    def _is_defined(self, name: str) -> bool:
+        return name == "vars" or self.scope.get(name) is not MISSING
+
+    def _is_unlisted(self, name: str) -> bool:
+        return name in FALLBACKS and self._is_defined(name)
+
+
+class _InnerVars(TaskVars):
+    """`task_vars['vars']`, which does not contain itself."""
+
+    __slots__ = ()
+
+    def _names(self) -> Iterable[str]:
+        return (name for name in self.scope.names() if name != "vars")
+
+    def _is_defined(self, name: str) -> bool:
+        return name != "vars" and super()._is_defined(name)
 
 
 class HostVarsVars(_Variables):
@@ -124,8 +190,19 @@ class HostVars(_Variables):
 
     __slots__ = ()
 
-    def _is_unlisted(self, name: Any) -> bool:
+    def _is_unlisted(self, name: str) -> bool:
         return name in self.pyplay_view  # the implicit localhost
+
+    def __bool__(self) -> bool:
+        return bool(len(self) if self._is_listed else len(self.pyplay_view) or self.touched())
+
+    @property
+    def _inventory(self) -> InventoryManager:
+        """The hosts and groups. Plugins know this private attribute of ansible-core."""
+        from pyplay.plugins.api.managers import InventoryManager  # noqa: PLC0415  # few plugins use it
+
+        manager = self.pyplay_view._manager  # noqa: SLF001  # a public name would be visible in templates
+        return InventoryManager(manager.inventory, manager.options.limit)
 
     def raw_get(self, host_name: str) -> TaskVars:
         """Return a host's variables, unrendered. Raises KeyError."""
@@ -152,13 +229,15 @@ def for_plugin(value: Any, seen: set[int] | None = None) -> Any:
             for key, member in value.items() if kind is dict else enumerate(value):
                 if member.__class__ is not str:
                     value[key] = for_plugin(member, seen)
+    elif kind is GuardedDict or kind is GuardedList:
+        value.guard.adapt = for_plugin
     elif kind is ScopeContext:
         value = copy.copy(value)
         value.__class__ = _Context
     elif isinstance(value, NameView):
         view = value
         cls = HostVarsVars if isinstance(view, VarsView) else HostVars
-        return cls(view, view, lambda name: for_plugin(view[name]))
+        return cls(view, lambda name: for_plugin(view[name]))
     return value
 
 
@@ -207,6 +286,9 @@ class _PluginScope:
 
     def names(self) -> Iterable[str]:
         return [name for name in (*self._variables, *(() if self._only else self._base.names())) if name != "vars"]
+
+    def is_constant(self, name: str, /) -> bool:
+        return name not in self._variables and self._base.is_constant(name)
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._base, name)

@@ -16,7 +16,6 @@ from pyplay.source.text import MarkedText, SourceList, SourceMap
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.context import NameView
 from pyplay.templating.filters.yaml_dump import Dumper
-from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.secrets import SecretTexts
 
@@ -77,9 +76,9 @@ def _teach_pyyaml() -> None:
     assert "yaml_multi_representers" in vars(Dumper)  # noqa: S101  # see above
     for representer in cast("list[Any]", [SafeRepresenter, Representer]):
         representer.add_multi_representer(MarkedText, _represent_text)
-        for kind in LazyMap, SourceMap, GuardedDict, NameView:
+        for kind in LazyMap, SourceMap, NameView:
             representer.add_multi_representer(kind, SafeRepresenter.represent_dict)
-        for kind in LazyList, SourceList, GuardedList, AtomList:
+        for kind in LazyList, SourceList, AtomList:
             representer.add_multi_representer(kind, SafeRepresenter.represent_list)
 
 

@@ -106,6 +106,10 @@ class _WatchedScope:
         """Whether `name` is a fact injected as a variable."""
         return self._base.is_injected(name)
 
+    def is_constant(self, name: str, /) -> bool:
+        """Whether the value of `name` is never changed in place."""
+        return self._base.is_constant(name)
+
     def is_fact(self, name: str, /) -> bool:
         """Whether the value of `name` is a fact."""
         return self._base.is_fact(name)

@@ -22,7 +22,7 @@ from pyplay.source.inputs import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.compiler.replayed import make_replayable
-from pyplay.templating.guarded import guard
+from pyplay.templating.guarded import Guard
 from pyplay.templating.identity import identified
 from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
 from pyplay.templating.noted_reads import noting_state
@@ -127,12 +127,19 @@ class CallFailedError(jinja2.TemplateRuntimeError):
 
 
 def wrap_function(
-    kind: str, name: str, function: Function, secrets: SecretTexts, tolerate: Tolerate = deferred_error
+    kind: str,
+    name: str,
+    function: Function,
+    secrets: SecretTexts,
+    tolerate: Tolerate = deferred_error,
+    *,
+    renders_all: bool = False,
 ) -> Function:
     """Wrap the filter or test `function`, so that it gets plain values and its errors include its name.
 
     `kind` is "filter" or "test". Values that a filter derives from secrets are added to `secrets`. If the function
-    raises, `tolerate` turns the exception into an undefined value that fails when it is used.
+    raises, `tolerate` turns the exception into an undefined value that fails when it is used. `renders_all` is
+    passed to the `Guard` of a plugin's arguments.
     """
     derives_secrets = kind == "filter" and not (name in _NON_DERIVING_FILTERS and is_builtin_function(function))
     is_marked_lazy = is_lazy(function)
@@ -142,7 +149,21 @@ def wrap_function(
         if name in _SHALLOW_FUNCTIONS and function is _JINJA_FUNCTIONS[name]
         else _argument_preparer(name, function)
     )
-    run = function if is_builtin_function(function) else functools.partial(call_plugin, _compute, function)
+    is_plugin = not is_builtin_function(function)
+    run = functools.partial(call_plugin, _compute, function) if is_plugin else function
+
+    def call_guarded(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+        guard = Guard(renders_all=renders_all)
+        result = run(
+            *[guard.prepare(_require_defined(arg)) for arg in args],
+            **{key: guard.prepare(_require_defined(arg)) for key, arg in kwargs.items()},
+        )
+        if isinstance(result, Iterator):
+            result = list(cast("Iterator[Any]", result))
+        guard.has_returned = True
+        if secrets and derives_secrets:
+            secrets.derive(guard.values_read(), result)
+        return result
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
@@ -152,6 +173,8 @@ def wrap_function(
                 if args and type(args[0]) is Undecryptable and not is_marked_lazy:
                     args[0].fail()
                 return args[0] if args and is_failed(args[0]) else identified(run(*args, **kwargs))
+            if is_plugin:
+                return identified(call_guarded(args, kwargs))
             result = run(
                 *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
                 **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
@@ -220,14 +243,8 @@ def _require_defined(arg: Any) -> Any:
 
 
 def _argument_preparer(name: str, function: Function) -> Callable[[Any], Any]:
-    """Return the function that converts each argument of the filter or test `function` to a plain, defined value.
-
-    It is not known which members a user's plugin will read, so plugins get containers that check each member on access
-    (see `guarded`).
-    """
-    if not is_builtin_function(function):
-        return _prepare_guarded
-    if function.__module__ == _RESULT_TESTS:
+    """Return the function that converts each argument of the built-in `function` to a plain, defined value."""
+    if getattr(function, "__module__", "") == _RESULT_TESTS:
         return _require_defined
     list_depth, mapping_depth = _READ_DEPTHS.get(name, (0, 0))
     convert = plain_keeping_trust if name in _REARRANGING_FILTERS else plain
@@ -248,12 +265,6 @@ def _argument_preparer(name: str, function: Function) -> Callable[[Any], Any]:
 
 def _prepare_plain(arg: Any) -> Any:
     return plain(_require_defined(arg))
-
-
-def _prepare_guarded(arg: Any) -> Any:
-    cache: dict[int, tuple[Any, Any]] = {}
-    value: Any = plain(_require_defined(arg), cache)
-    return guard(value) if MET_UNDEFINED in cache else value
 
 
 def _prepare_trusted(arg: Any) -> Any:
@@ -281,6 +292,8 @@ class CallTable(dict[str, Any]):
     `ansible.builtin.` or `ansible.legacy.`.
     """
 
+    needs_whole_arguments = False
+
     def __init__(
         self,
         kind: str,
@@ -291,8 +304,10 @@ class CallTable(dict[str, Any]):
         on_clock_read: Callable[[], object],
         secrets: SecretTexts,
         tolerate: Tolerate,
+        is_legacy: bool,
     ) -> None:
         super().__init__()
+        self._is_legacy = is_legacy
         self._secrets, self._tolerate = secrets, tolerate
         self._on_clock_read = on_clock_read
         self._kind, self._functions, self._fallback, self._find_short_name = kind, functions, fallback, find_short_name
@@ -307,7 +322,10 @@ class CallTable(dict[str, Any]):
             # only plans and applies need it
             function = make_replayable(name, function)
         function = noting_state(self._kind, name, report_clock_reads(function, self._on_clock_read))
-        call = wrap_function(self._kind, name.rpartition(".")[2], function, self._secrets, self._tolerate)
+        # Up to ansible-core 2.18, plugins got real dicts. A plan knows a recorded call by its whole arguments.
+        renders_all = self._is_legacy or not view().is_live or self.needs_whole_arguments
+        short = name.rpartition(".")[2]
+        call = wrap_function(self._kind, short, function, self._secrets, self._tolerate, renders_all=renders_all)
         self[name] = call
         return call
 

@@ -40,6 +40,8 @@ item's type, and so return a wrong result without raising.
 class UnknownAwareTable(CallTable):
     """A table of filters or tests that accept unknown arguments."""
 
+    needs_whole_arguments = True  # to find the unknowns in them
+
     def __missing__(self, name: str) -> Callable[..., Any]:
         function = self[name] = _propagate_unknowns(name.rpartition(".")[2], super().__missing__(name))
         return function
