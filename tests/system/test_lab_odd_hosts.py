@@ -90,21 +90,38 @@ SHAPES = (
     Shape("spaces", "Python at a path with a space", SPACES, variables={"ansible_python_interpreter": "/opt/App Support/python"}, slow=True),
 )  # fmt: skip
 
-RESULTS = {
-    **dict.fromkeys(("r01", "r10", "r12"), "ok"),
-    **dict.fromkeys((f"r{number:02}" for number in (*range(2, 10), 11, 13, 20, 23, 30, 31)), "changed"),
-    "r14": "failed",
-    "r15": "changed it's ü! A  b|x",
-    "r16": "changed root:2:a b! ü:",
-    "r17": "changed odd:1:plain:set",
-    "r18": "changed one|odd",
-    "r19": "changed root|two!",
-    "r21": "changed /srv/app/x/mine",
-    "r22": "changed app:1:other:",
-    "r24": "changed odd",
-    **dict.fromkeys(("r25", "r26"), "changed root"),
-    **dict.fromkeys(("r27", "r28"), "changed started"),
-    "r29": "ok True",
+RESULTS = {  # by task: its status, and then its lines of output, joined by |
+    "setup": "ok",
+    "group": "changed",
+    "user": "changed",
+    "directory": "changed",
+    "copy": "changed",
+    "template": "changed",
+    "lineinfile": "changed",
+    "link": "changed",
+    "unarchive": "changed",
+    "unarchive_again": "ok",
+    "cron": "changed",
+    "cron_again": "ok",
+    "service": "changed",
+    "failing_command": "failed",
+    "shell": "changed it's ü! A  b|x",
+    "script_as_root": "changed root:2:a b! ü:",
+    "script_as_login": "changed odd:1:plain:set",
+    "raw_as_login": "changed one|odd",
+    "raw_as_root": "changed root|two!",
+    "copy_as_app": "changed",
+    "command_as_app": "changed /srv/app/x/mine",
+    "script_as_app": "changed app:1:other:",
+    "fetch": "changed",
+    "async": "changed odd",
+    "escalating_command": "changed root",
+    "escalating_raw": "changed root",
+    "server_as_root": "changed started",
+    "server_as_login": "changed started",
+    "third_party": "ok True",
+    "secret_argument": "changed",
+    "no_log": "changed",
 }
 LOOK = r"""
 cd /srv/app; find . -mindepth 1 -printf '%p %u %m\n' | LC_ALL=C sort; cat link; getent passwd app; crontab -l -u app | tail -n 1
@@ -176,7 +193,7 @@ def outcome(lab):
     summary = {}
     for name, result in results.items():
         status = "failed" if result.get("failed") else "changed" if result["changed"] else "ok"
-        summary[name] = f"{status} {'|'.join(result.get('stdout', '').splitlines())}".strip()
+        summary[name.removeprefix("result_")] = f"{status} {'|'.join(result.get('stdout', '').splitlines())}".strip()
     assert (lab.directory / f"out.d/{HOST}/home/app/.profile").is_file()
     return summary, lab.exec(HOST, LOOK)
 

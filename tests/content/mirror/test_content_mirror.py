@@ -137,9 +137,12 @@ def test_hashes_of_a_mirror_are_all_checked(project: InProcess, hashes: list[str
     path = project.root / "m" / HOME / "app/1.0.0.json"
     document = json.loads(path.read_text())
     entry = document["archives"]["any"]
-    if hashes:
-        hashes += [each for each in entry["hashes"] if each[:2] != hashes[0][:2]][: hashes[0][:2] != "h9"]
-    entry["hashes"] = hashes
+    # A wrong hash takes the place of the right one of its scheme. The other scheme's right hash must not excuse it.
+    right = {each.partition(":")[0]: each for each in entry["hashes"]}
+    if hashes and (scheme := hashes[0].partition(":")[0]) in right:
+        entry["hashes"] = list((right | {scheme: hashes[0]}).values())
+    else:
+        entry["hashes"] = hashes
     path.write_text(json.dumps(document))
     offline(project, "  - filesystem_mirror: m\n")
     assert said in project("acme.app", code=1)

@@ -74,43 +74,41 @@ def test_no_attribute_of_ours_is_seen(make_templar: Callable[..., Templar], name
     assert make_templar().resolve(Trusted("{{ " + text + " | default('D') }}")) == "D"
 
 
-INPUTS = (
-    "[nope]", "{'a': nope}", "[[nope]]", "[{'a': nope}]", "[1, nope]", "[{'a': 1}, {'b': nope}]", "{'b': [nope]}",
-)  # fmt: skip
-"""Inputs for filters. For each in turn the rows below give: undefined (T), defined (.), or another error (?)."""
+LISTS = ("[nope]", "[1, nope]", "[[nope]]", "[{'a': nope}]", "[{'a': 1}, {'b': nope}]")
+MAPPINGS = ("{'a': nope}", "{'b': [nope]}")
+INPUTS = (*LISTS, *MAPPINGS)
 
-OBSERVED = [
-    ("first", "T......"),
-    *[
-        (text, "T...T..")
-        for text in (
+OBSERVED = [  # filters, the inputs that they accept, and those of them for which the result is undefined
+    (["first"], INPUTS, ["[nope]"]),
+    (
+        [
             "batch(2)", "last", "list", "reverse", "slice(2)", "zip([1])", "zip_longest([1])", "product([1])",
             "permutations", "select('none')", "reject",
-        )
-    ],
-    *[(text, "T.TTTT.") for text in ("difference([5])", "flatten", "intersect([5])", "join(',')", "union([5])")],
-    *[(text, "?T????.") for text in ("dict2items", "dictsort", "items")],
-    *[(f"combine({{{text}}})", "TTTTTT.") for text in ("'q': 1", "'a': 1")],
-    *[
-        (text, "TTTTTTT")
-        for text in (
+        ],
+        INPUTS, ["[nope]", "[1, nope]"],
+    ),
+    (["difference([5])", "flatten", "intersect([5])", "join(',')", "union([5])"], INPUTS, LISTS),
+    (["dict2items", "dictsort", "items"], MAPPINGS, ["{'a': nope}"]),
+    (["combine({'q': 1})", "combine({'a': 1})"], INPUTS, [*LISTS, "{'a': nope}"]),
+    (
+        [
             "b64encode", "bool", "capitalize", "hash", "lower", "quote", "regex_replace('a', 'b')", "replace('a', 'b')",
             "string", "to_json", "to_nice_yaml", "trim", "upper", "wordcount",
-        )
-    ],
-    *[(text, ".......") for text in ("length", "map('default', 3)", "select('defined')", "reject('defined')")],
+        ],
+        INPUTS, INPUTS,
+    ),
+    (["length", "map('default', 3)", "select('defined')", "reject('defined')"], INPUTS, []),
 ]  # fmt: skip
 
 
-@pytest.mark.parametrize(("call", "outcomes"), OBSERVED)
-def test_a_filter_that_meets_an_undefined_member_returns_it(
-    make_templar: Callable[..., Templar], call: str, outcomes: str
-) -> None:
+@pytest.mark.parametrize(
+    ("call", "inputs", "undefined"), [(call, *rest) for calls, *rest in OBSERVED for call in calls]
+)
+def test_a_filter_that_meets_an_undefined_member_returns_it(make_templar, call, inputs, undefined) -> None:
     """Source: observed in ansible-core 2.21."""
-    for value, letter in zip(INPUTS, outcomes, strict=True):
-        if letter != "?":
-            undefined = make_templar().resolve(Trusted(f"{{{{ ({value} | {call}) is undefined }}}}"))
-            assert (value, undefined) == (value, letter == "T")
+    for value in inputs:
+        is_undefined = make_templar().resolve(Trusted(f"{{{{ ({value} | {call}) is undefined }}}}"))
+        assert is_undefined is (value in undefined), value
 
 
 @pytest.mark.parametrize("text", [
