@@ -23,6 +23,7 @@ from pyplay.shipping.module_text import (
     find_options,
     find_style,
     named_interpreter,
+    reads_check_mode,
     runnable,
 )
 from pyplay.shipping.parts import REMOTE_DIRECTORY, Part, PartLibrary
@@ -93,6 +94,17 @@ class BuiltModule:
     def may_respawn(self) -> bool:
         """Whether the module may restart itself under another Python. Its parts must then be sent as source."""
         return any(part.name == ANSIBLE_UTILS + ".common.respawn" for part in self.parts)
+
+    @cached_property
+    def knows_check_mode(self) -> bool:
+        """Whether it is safe to start the module in check mode.
+
+        A module that uses one of the module APIs answers for itself on the host: it skips unless it declares support.
+        Any other script cannot be asked without letting it make its changes, so its text has to show it.
+        """
+        if self.style == "pyplay" or any(part.name == ANSIBLE_UTILS + ".basic" for part in self.parts):
+            return True
+        return any(reads_check_mode(part.source) for part in (self.main, *self.parts))
 
     @cached_property
     def secret_options(self) -> tuple[str, ...]:

@@ -79,3 +79,8 @@ def find_options(tree: ast.Module) -> dict[str, Any] | None:
                 return None
             return cast("dict[str, Any]", value) if isinstance(value, dict) else None
     return None
+
+
+def reads_check_mode(source: bytes) -> bool:
+    """Whether a script names the argument that asks for check mode, outside of its comment lines."""
+    return any(b"_ansible_check_mode" in line and not line.lstrip().startswith(b"#") for line in source.splitlines())

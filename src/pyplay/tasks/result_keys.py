@@ -3,6 +3,9 @@
 In ansible-core, a result key takes precedence over a loop variable of the same name, and playbooks rely on that
 (`loop_var: stat` with the module `stat`). A hostile host could abuse this to replace any loop variable. The rule
 therefore applies only to keys that the module's code mentions.
+
+The module cannot be asked instead. Its answer would come from the host, and its documentation is no complete list:
+modules often return keys that their `RETURN` omits, and those in `library/` seldom have one.
 """
 
 from __future__ import annotations

@@ -215,11 +215,10 @@ class _Examiner:
 
             declaration = declaration_of(module.name, self._table["resource"])
         desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)
-        # A third-party module that never mentions check mode would really make its changes during a probe.
-        knows_check_mode = module.style == "pyplay" or any(
-            b"check_mode" in part.source for part in (module.main, *module.parts)
-        )
-        return self._serialized_terms() | {"wish": desired and desired._asdict(), "knows_check_mode": knows_check_mode}
+        return self._serialized_terms() | {
+            "wish": desired and desired._asdict(),
+            "knows_check_mode": module.knows_check_mode,
+        }
 
     def _serialized_terms(self) -> dict[str, Any]:
         terms = self._terms
