@@ -12,6 +12,7 @@ The controller uses the tables to check tasks before the run, and for `pyplay do
 
 from __future__ import annotations
 
+import ast
 import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
@@ -91,21 +92,11 @@ def read_table(path: str | Path, *, builtin: bool = True) -> dict[str, Any] | No
         with inputs.open_bytes(path) as file:
             source = file.read()
         if not builtin:
-            import ast  # noqa: PLC0415  # only for third-party modules
-
             return find_options(ast.parse(source)) if find_style(path, source) == "pyplay" else None
         literal = LITERAL.search(source.decode())
-        return None if literal is None else _evaluate_literal(literal[0].partition("=")[2].strip())
+        return None if literal is None else ast.literal_eval(literal[0].partition("=")[2].strip())
     except (OSError, SyntaxError, ValueError):
         return None
-
-
-def _evaluate_literal(literal: str) -> Any:
-    """Evaluate a literal from pyplay's own source.
-
-    The text is trusted, so `eval` is safe. `ast.literal_eval` would take twice as long.
-    """
-    return eval(literal, {"__builtins__": {}})  # noqa: S307  # a file of this package
 
 
 def action_table(short: str) -> dict[str, Any] | None:

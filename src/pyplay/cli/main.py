@@ -21,10 +21,13 @@ if TYPE_CHECKING:
 
     from pyplay.executor.zygote import Zygote
 
+_GC_THRESHOLD = 100_000
+"""New objects between two garbage collections. Start-up makes fewer, and no garbage, so it is never interrupted."""
+
 
 def main(argv: Sequence[str] | None = None) -> None:
     """Run pyplay with `argv` (default: the process's arguments) and exit with its code."""
-    gc.disable()  # start-up creates no garbage; runs enable collection again (workers.zygote)
+    gc.set_threshold(_GC_THRESHOLD)
     arguments = list(sys.argv if argv is None else ["pyplay", *argv])
     open_missing()
     allow_enough_open_files()

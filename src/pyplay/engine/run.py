@@ -29,11 +29,11 @@ LoadedPlaybook: TypeAlias = "tuple[str, Sequence[Play]]"
 class PlaybookRun:
     """Runs the plays of one command."""
 
-    def __init__(self, context: RunContext) -> None:
-        self._context = context
+    def __init__(self, context: RunContext, *, closes_pool: bool = True) -> None:
+        self._context, self._closes_pool = context, closes_pool
 
     def run(self, playbooks: Sequence[LoadedPlaybook]) -> int:
-        """Run the plays of `playbooks` through `context.pool`, which is always closed afterwards.
+        """Run the plays of `playbooks` through `context.pool`, and with `closes_pool` close it whatever happens.
 
         As in ansible-core, if a playbook ends with failed hosts, the remaining playbooks do not run.
         Returns the exit code: 0, 2 (failed hosts), 4 (unreachable hosts) or 99 (interrupted; the recap is shown).
@@ -53,7 +53,8 @@ class PlaybookRun:
                 context.reporter.warn(_interrupt_warning(str(error), stopped))
             self._count_interrupted(playbooks, stopped)
         finally:
-            context.pool.close()
+            if self._closes_pool:
+                context.pool.close()
         with _despite_closed_output():
             context.reporter.run_ended(context.stats.frozen(), context.stats.custom, stopped)
         return INTERRUPTED if interrupted else context.failed_hosts.exit_code

@@ -178,9 +178,8 @@ class Zygote:
 
 
 def relax_garbage_collection() -> None:
-    """Enable garbage collection with a high threshold, because most of a run's objects stay alive."""
+    """Collect garbage seldom, because most of a run's objects stay alive."""
     gc.set_threshold(_GC_THRESHOLD)
-    gc.enable()
 
 
 def _socket_pair() -> tuple[socket.socket, socket.socket]:

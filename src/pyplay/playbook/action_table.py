@@ -13,6 +13,7 @@ Source: the indexes of ansible.builtin and ansible.posix, and the observed behav
 
 from __future__ import annotations
 
+import ast
 import os
 from collections.abc import Mapping
 from functools import cache, lru_cache
@@ -257,7 +258,7 @@ def _read_row(name: str) -> ActionTraits | None:
         file, literal = "", _declaration(_MODULE_FILES[name]) or b"{}"
     else:
         return None
-    columns: dict[str, Any] = eval(literal, {"__builtins__": {}})  # noqa: S307  # our own text; `ast` is slow to import
+    columns: dict[str, Any] = ast.literal_eval(literal.decode())
     if "collection" not in columns:
         columns.setdefault("sets_variables", False)
         if file.startswith("local/"):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.tables import OptionTables
 from pyplay.contract.exit_codes import INTERRUPTED
@@ -28,7 +28,6 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
 
-    from pyplay.contract.executor import Executor
     from pyplay.engine.context import RunContext
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -36,19 +35,6 @@ if TYPE_CHECKING:
 
 _PLAY = '[{"name": "Console", "hosts": "all", "gather_facts": false, "tasks": [{"include_tasks": "console"}]}]'
 """The play that the workers know from the start. Each command is loaded as if its one task had included it."""
-
-
-class _KeptOpen:
-    """An executor that the end of a run does not close."""
-
-    def __init__(self, executor: Executor) -> None:
-        self._executor = executor
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._executor, name)
-
-    def close(self) -> None:
-        """Do nothing."""
 
 
 class Session:
@@ -135,9 +121,10 @@ class Session:
             own = replace(
                 context,
                 options=replace(context.options, forks=request.forks or context.options.forks),
-                pool=cast("Executor", _KeptOpen(context.pool)),
                 failed_hosts=FailedHosts(),
                 stats=Stats(),
             )
-            code = PlaybookRun(own).run([("", [replace(self._play, hosts=request.pattern, tasks=[block])])])
+            code = PlaybookRun(own, closes_pool=False).run(
+                [("", [replace(self._play, hosts=request.pattern, tasks=[block])])]
+            )
         self.was_interrupted = code == INTERRUPTED

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import functools
-import gc
 import json
 import shutil
 import sys
@@ -51,7 +50,6 @@ def command() -> None:
 
     A KEY is SCOPE:KIND:IDENTITY, such as web1:path:/etc/motd; * matches any text.
     """
-    gc.enable()  # `cli.main` disabled it, but reading a large ledger creates much garbage
 
 
 def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:

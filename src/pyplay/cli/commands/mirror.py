@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -46,7 +45,6 @@ def _existing_directory(directory: str) -> Path:
 @click.group(cls=o.Group)
 def command() -> None:
     """Keep a mirror of roles, collections and Terraform's providers: a directory that any web server may serve."""
-    gc.enable()  # `cli.main` disabled it, but a server or a large build would grow without bound
 
 
 @command.command()

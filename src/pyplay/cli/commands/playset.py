@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 # ruff: noqa: PLC0415  # help and completion import this module, and need nothing of playsets
-import gc
 import json
 from typing import TYPE_CHECKING, Any
 
@@ -118,7 +117,6 @@ def status(**params: Any) -> int:
     """Show what is live on which hosts, what has changed since, and why an application waits."""
     from pyplay.cli.tools import playset_output
 
-    gc.enable()  # `cli.main` disabled it, but --watch runs indefinitely
     with open_project(params) as project:
         return playset_output.status(project, watch=params["watch"], no_refresh=params["no_refresh"])
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import json
 import os
 import sys
@@ -61,7 +60,6 @@ def command(context: click.Context, **params: Any) -> None:
 
     A RUN is an id, the start or end of one, `last`, or `last~1` for the run before it.
     """
-    gc.enable()  # `cli.main` disabled it
     if context.invoked_subcommand is None:
         context.invoke(list_runs, **params)
     elif any(params.values()):

@@ -15,7 +15,7 @@ MAX_UNSENT_BYTES = 1 << 28
 
 
 class CoalescingTransport:
-    """Wraps a transport, buffering writes and delegating everything else."""
+    """Wraps a transport and buffers its writes. It has the methods that asyncssh calls."""
 
     def __init__(self, transport: asyncio.Transport, limit: int = MAX_UNSENT_BYTES) -> None:
         self._transport, self._limit = transport, limit
@@ -38,6 +38,10 @@ class CoalescingTransport:
         self._pieces.clear()
         self._transport.abort()
 
+    def get_extra_info(self, name: str, default: Any = None) -> Any:
+        """Return what the transport knows as `name`, such as its socket."""
+        return self._transport.get_extra_info(name, default)
+
     def _flush(self) -> None:
         if self._pieces:
             data = b"".join(self._pieces)
@@ -45,7 +49,3 @@ class CoalescingTransport:
             self._transport.write(data)
             if self._transport.get_write_buffer_size() > self._limit:
                 self._transport.abort()
-
-    def __getattr__(self, name: str) -> Any:
-        """Return the transport's own attribute."""
-        return getattr(self._transport, name)

@@ -129,7 +129,6 @@ class Syncer:
 
     def _run(self) -> int:
         gc.freeze()  # otherwise the first garbage collection would scan everything that was loaded and reconciled
-        gc.enable()  # `cli.main` disabled it, but a controller may run for months
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, self._stop)
         if not self._project.request.as_json:
