@@ -93,7 +93,9 @@ def _update(request: PullRequest, directory: Path, caller: Caller) -> tuple[int,
 
 
 def _own_names(fqdn: str) -> list[str]:
-    return [form for name in (fqdn, socket.gethostname()) for form in (name, name.partition(".")[0])]
+    """Return the names by which others may know this machine."""
+    forms = (form for name in (fqdn, socket.gethostname()) for form in (name, name.partition(".")[0]))
+    return [form for form in forms if form != "localhost"]
 
 
 def _directory(request: PullRequest, fqdn: str) -> Path:
