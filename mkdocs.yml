@@ -47,6 +47,9 @@ nav:
   - Reference:
       - reference/command-line.md
       - reference/settings.md
+      - reference/glossary.md
+      - reference/diagnostics.md
+      - reference/stored-files.md
       - reference/python-api.md
       - reference/differences.md
       - reference/modules.md
