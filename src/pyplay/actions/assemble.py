@@ -79,12 +79,14 @@ def _join_fragments(call: ActionCall, folder: str) -> bytes:
         raise ActionFailed(f"Invalid Regexp: {error}") from None
     include_hidden = not boolean(args, "ignore_hidden")
     decrypt = boolean(args, "decrypt", default=True)
-    pieces: list[bytes] = []
+    paths: list[str] = []
     for name in sorted(inputs.listdir(folder)):
         path = os.path.join(folder, name)  # noqa: PTH118  # plain strings
         is_selected = (pattern is None or pattern.search(name)) and (include_hidden or not name.startswith("."))
         if is_selected and inputs.is_file(path):
-            pieces.append(read_bytes(call, path, decrypt=decrypt))
+            paths.append(path)
+    inputs.read_ahead("files", *paths)
+    pieces = [read_bytes(call, path, decrypt=decrypt) for path in paths]
     try:
         return join(pieces, text(args, "delimiter") or "")
     except ValueError as error:

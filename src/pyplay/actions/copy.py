@@ -259,6 +259,7 @@ class _TreeCopy:
             raise ActionFailed(f"{self._path} has more than {inputs.MAX_DIRECTORIES} directories; use synchronize")
         self._directories.append(LocalPath(base, relative_path))
         subdirectories: list[_Directory] = []
+        inputs.read_ahead("tree", base, self._follow)
         for name in sorted(inputs.listdir(base)):
             path, entry_path = os.path.join(base, name), os.path.join(relative_path, name)  # noqa: PTH118  # plain strings
             if inputs.is_link(path) and not self._should_follow(path, ancestors):

@@ -43,6 +43,7 @@ def search(call: ActionCall, subdir: str, name: str) -> str:
     As in Ansible, each directory of the task's search path is tried, with and without `subdir` (such as `files`).
     """
     basedir = call.templar.basedir
+    inputs.read_ahead("source", tuple(call.search_path), basedir, subdir, name)
     path = find_file(call.search_path, basedir, subdir, name)
     if path is None:
         places = "\n\t".join(candidates(call.search_path, basedir, subdir, name))

@@ -77,7 +77,7 @@ class Collection:
         ignored.
         """
         if kind not in self._plugins_by_kind:
-            self._plugins_by_kind[kind] = dict(_plugin_files(self.directory(kind), ""))
+            self._plugins_by_kind[kind] = inputs.on_controller(list_plugins, self.directory(kind))
         return self._plugins_by_kind[kind]
 
     @cached_property
@@ -197,7 +197,7 @@ class Collections:
 
         `directories` are the playbooks' directories. They are searched before the configured paths.
         """
-        on_sys_path = [path for path in sys.path if path and settings.collections_scan_sys_path]
+        on_sys_path = inputs.on_controller(_python_path) if settings.collections_scan_sys_path else []
         collections = cls(
             map(_collections_root, (*settings.collections_path, *on_sys_path)),
             mismatch=settings.collections_on_ansible_version_mismatch,
@@ -268,6 +268,8 @@ class Collections:
 
         If there are none, return those of the plugins that had this name, by the collections' redirects.
         """
+        if inputs.view().is_remote:  # this reads all collections, so only the result travels
+            return inputs.on_controller(full_names_in, tuple(self.roots), kind, name)
         installed = self.installed().values()
         names = [f"{collection.name}.{name}" for collection in installed if name in collection.plugins(kind)]
         if names:
@@ -332,6 +334,11 @@ class Collections:
         return frozenset(members)
 
 
+def full_names_in(roots: Iterable[str], kind: str, name: str) -> list[str]:
+    """Return `Collections.full_names_of` for the collections in `roots`."""
+    return Collections(roots).full_names_of(kind, name)
+
+
 def split_name(name: str) -> tuple[str, str] | None:
     """Split `community.general.ufw` into `("community.general", "ufw")`. Return None if `name` is not a full name."""
     parts = name.split(".")
@@ -347,6 +354,10 @@ def owner_of(path: str) -> str | None:
     if at is None or len(parts) < at + 4:
         return None
     return f"{parts[at + 1]}.{parts[at + 2]}"
+
+
+def _python_path() -> list[str]:
+    return [path for path in sys.path if path]
 
 
 def _collections_root(place: str) -> str:
@@ -366,6 +377,11 @@ def _directories(place: str) -> list[str]:
 
 
 _IGNORED_EXTENSIONS = frozenset({".yml", ".yaml", ".json", ".md", ".rst", ".txt", ".pyc", ".pyo", ".orig", ".bak"})
+
+
+def list_plugins(directory: str) -> dict[str, str]:
+    """Return the path of each plugin below `directory`, by name."""
+    return dict(_plugin_files(directory, ""))
 
 
 def _plugin_files(directory: str, prefix: str) -> Iterator[tuple[str, str]]:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.startup.dataclass import dataclass
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
+    from pyplay.contract.messages import Round
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.shipping.search import ModuleSearch
@@ -59,6 +60,8 @@ class WorkerSetup:
         progress: Whether to report when each host starts a task.
         transport: Opens connections in place of `Connector` (see `HostAccess`).
         before_call: See `HostAccess`.
+        before_round: Is called before a round starts.
+        before_send: Is called with the messages that are about to go to the controller.
         notices: Receives the warnings that arise while files and plugins are loaded.
     """
 
@@ -76,6 +79,8 @@ class WorkerSetup:
     plugins: UserPlugins = field(default_factory=UserPlugins)
     transport: Callable[..., Transport] | None = None
     before_call: Callable[[], None] = lambda: None
+    before_round: Callable[[Round], None] = lambda _: None
+    before_send: Callable[[list[Any]], None] = lambda _: None
     notices: Notices = field(default_factory=Notices)
 
     def follow(self, position: int) -> None:

@@ -40,6 +40,7 @@ class Outbox:
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
         self._clock = clock
+        self.before_send: Callable[[list[Any]], None] = lambda _: None
         self._writer, self._codec, self._secrets = writer, codec, secrets
         self._secrets_sent = len(secrets)
         self._variables_sent = frozenset(inputs.variables_read)
@@ -68,6 +69,7 @@ class Outbox:
         if records := inputs.view().take_records():
             messages.insert(0, Records(records))
         if messages and not self._writer.is_closing():
+            self.before_send(messages)
             self._writer.write(frame(self._encode(messages)))
 
     def _encode(self, messages: list[Any]) -> bytes:

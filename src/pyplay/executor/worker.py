@@ -101,6 +101,7 @@ def run_worker(channel: socket.socket, setup: WorkerSetup) -> None:
 async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     reader, writer = await asyncio.open_unix_connection(sock=channel)
     outbox = Outbox(writer, setup.shared_tasks.codec, setup.environment.secrets)
+    outbox.before_send = setup.before_send
     prompter = RemotePrompter(outbox.put, interactive=setup.interactive)
     context, access = _assemble(setup, outbox.put, prompter)
     worker = Worker(setup, context, access, outbox, prompter)
@@ -324,6 +325,7 @@ class Worker:
 
     async def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
+        self._setup.before_round(work)
         self._setup.mode.begin(work)
         task = self._setup.shared_tasks.tasks[work.task_id]
         is_synchronous = may_run_synchronously(task, self._context.settings)

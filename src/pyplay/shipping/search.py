@@ -294,6 +294,7 @@ class ModuleSearch:
                 path = listed.get(bare) or listed.get(f"_{bare}")
                 if path is not None:
                     utils = [os.path.join(base, "module_utils") for base in (*bases, os.path.dirname(folder))]  # noqa: PTH118, PTH120  # plain text
+                    inputs.read_ahead("library_module", bare, tuple(roles))
                     return ModuleFile(
                         bare,
                         path,
@@ -342,6 +343,7 @@ class ModuleSearch:
         """Return the file of the module with this full name, following redirects; None if its collection lacks it."""
         if name.startswith(POSIX_PREFIX) and (builtin_file := self._built_in(name.removeprefix(POSIX_PREFIX))):
             return builtin_file
+        inputs.read_ahead("collection_module", name)
         resolved = self.collections.resolve("modules", name)
         action = self._collection_action(name, resolved)
         if resolved is None and action and is_builtin(action.name):
@@ -410,7 +412,8 @@ class ModuleSearch:
     def _list(self, folder: str) -> dict[str, str]:
         listing = self._listings.get(folder)
         if listing is None:
-            listing = self._listings[folder] = _list_modules(folder)
+            listing = list_modules(folder) if folder == self._builtin else inputs.on_controller(list_modules, folder)
+            self._listings[folder] = listing
         return listing
 
 
@@ -429,7 +432,7 @@ def _canonical(file: ModuleFile, default_name: str) -> CanonicalName:
     return CanonicalName(file.name if split_name(file.name) else default_name, file.notices)
 
 
-def _list_modules(folder: str) -> dict[str, str]:
+def list_modules(folder: str) -> dict[str, str]:
     """Return {module name: path} for a directory. If several files have the same stem, the `.py` file wins."""
     paths: dict[str, str] = {}
     if not inputs.is_dir(folder):

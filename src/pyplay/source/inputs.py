@@ -99,6 +99,12 @@ class InputView:
         """Return `function(*args)`, called on the controller's machine. The function only reads, and can be pickled."""
         return function(*args)
 
+    def read_ahead(self, topic: str, *args: Any) -> None:
+        """Announce reads, so that a cluster's worker can ask for them at once. This changes no result.
+
+        `topic` names a method of `executor.cluster.read_ahead.Readers`. `args` can be hashed and pickled.
+        """
+
     def create_on_controller(self, factory: Callable[..., T], *args: Any) -> T:
         """Return the object `factory(*args)`, which stays on the controller's machine. Use only its methods."""
         return factory(*args)
@@ -155,6 +161,11 @@ def constant(question: Question, ask: Callable[[], T]) -> T:
 def on_controller(function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`, also in a cluster's worker: see `InputView.on_controller`. Nothing is recorded."""
     return _view.on_controller(function, *args)
+
+
+def read_ahead(topic: str, *args: Any) -> None:
+    """Announce reads: see `InputView.read_ahead`."""
+    _view.read_ahead(topic, *args)
 
 
 def python() -> str:
@@ -339,6 +350,7 @@ def walk(top: str, *, followlinks: bool = False) -> Iterator[tuple[str, list[str
     pending = [top]
     while pending:
         base = pending.pop()
+        read_ahead("listing", base)
         try:
             is_directory = {name: is_dir(os.path.join(base, name)) for name in listdir(base)}
         except OSError:

@@ -25,6 +25,7 @@ def matching_files(pattern: str, limit: int = MAX_NAMES) -> list[str]:
     """Return the files, not directories, that match `pattern`, sorted. Raises OSError after `limit` names."""
     if len(pattern) > _MAX_PATH_LENGTH:
         return []
+    inputs.read_ahead("glob", pattern)
     top, parts = pattern, list[str]()
     while _has_wildcard(top):
         top, part = os.path.split(top)

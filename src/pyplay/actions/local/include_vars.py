@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
@@ -167,6 +168,9 @@ def _paths(call: ActionCall) -> Iterator[str]:
     root = _find_path(call, str(args["dir"]), "directory does not exist: ")
     if not inputs.is_dir(root):
         raise _failure(f"{root} is not a directory")
+    if inputs.view().is_remote:
+        with suppress(ActionFailed):  # it is raised again below, after the files that come before it
+            inputs.read_ahead("files", *_directory_files(call, root))
     yield from _directory_files(call, root)
 
 

@@ -124,6 +124,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         return self._functions
 
     def _load_directory(self, directory: str) -> None:
+        inputs.read_ahead("plugin_folder", self.kind, directory)
         for name in sorted(inputs.listdir(directory)):
             path = os.path.join(directory, name)
             stem, extension = os.path.splitext(name)  # noqa: PTH122

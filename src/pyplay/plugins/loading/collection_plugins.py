@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, split_name
 from pyplay.content.collection_homes import full_name
 from pyplay.diagnostics.errors import AuthorError, TemplateError
+from pyplay.source import inputs
 from pyplay.source.prefixes import CORE_PREFIXES, short_name
 from pyplay.startup.dataclass import replace
 
@@ -52,6 +53,7 @@ class CollectionPlugins:
         parts = split_name(name)
         if parts is None:
             return None
+        inputs.read_ahead("plugin", self._kind, name)
         try:
             resolved = self._collections.resolve(self._kind, name)
         except AuthorError as error:

@@ -273,6 +273,7 @@ def _is_exported(name: str, value: object) -> bool:
 
 def compile_file(path: str) -> CodeType:
     """Return the code of a Python file. Raises OSError, SyntaxError."""
+    inputs.read_ahead("code", path)
     with inputs.open_bytes(path) as stream:
         return compile(stream.read(), path, "exec", dont_inherit=True)
 

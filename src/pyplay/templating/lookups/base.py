@@ -143,6 +143,7 @@ class LookupCall:
 
     def require_file(self, subdir: str, name: str, lookup: str) -> str:
         """Return the path of the file `name` as `find_file` does. Raises LookupFailed if there is none."""
+        inputs.read_ahead("source", tuple(self.templar.search_path), self.templar.basedir, subdir, name)
         path = self.find_file(subdir, name)
         if path is None:
             places = ", ".join(dict.fromkeys([*self.templar.search_path, self.templar.basedir or os.curdir]))

@@ -65,11 +65,10 @@ def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
             hint = "use the fileglob filter, which takes wildcards anywhere"
             call.on_warning(Diagnostic("wildcard-directory", message, help=hint, severity=Severity.WARNING))
             continue
-        for directory in search_directories(call.templar.search_path, call.templar.basedir, "files"):
-            matches = matching_files(os.path.join(directory, pattern))
-            if matches:
-                paths.extend(matches)
-                break
+        directories = search_directories(call.templar.search_path, call.templar.basedir, "files")
+        patterns = [os.path.join(directory, pattern) for directory in directories]
+        inputs.read_ahead("glob", *patterns)
+        paths += next(filter(None, map(matching_files, patterns)), ())
     return paths
 
 
@@ -109,6 +108,7 @@ def first_found(
         search.add(_names(files, "files", call))
     for term in as_terms(terms):
         _collect(term, search, call)
+    inputs.read_ahead("first_found", tuple(call.templar.search_path), call.templar.basedir, call.subdir, *search.names)
     for name in search.names:
         path = call.find_file(call.subdir, name)
         if path is not None:
