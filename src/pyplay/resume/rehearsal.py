@@ -9,6 +9,7 @@ from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.diagnostics.suggest import nearest
+from pyplay.playbook.action_table import traits_of
 from pyplay.resume.fingerprints import DEFINITION, FILE, LOOP, VARIABLE, differences, removed_items
 from pyplay.resume.journal import MAX_NAMED_HOSTS, some_of
 from pyplay.resume.model import RUN_AGAIN
@@ -16,6 +17,7 @@ from pyplay.resume.picked_hosts import PickedHosts, was_skipped
 from pyplay.resume.replay import Replay
 from pyplay.resume.routes import delegates_of, routes_of
 from pyplay.source.prefixes import short_name
+from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.loops import has_loop
 
@@ -48,6 +50,26 @@ _MAX_NAMED_ITEMS = 20  # more than are ever sent ahead
 
 def _is_of(part: str, variables: Collection[str]) -> bool:
     return part.startswith(VARIABLE) and part.removeprefix(VARIABLE) in variables
+
+
+def _check_can_be_done(host: str, place: Step, task: Task, *, is_only_doubt: bool) -> None:
+    """Raise AuthorError unless the user's word that `task` has finished on `host` is enough to go on after it."""
+    has_several_items = len(place.loop.in_doubt) > 1 if place.loop else has_loop(task)
+    if not is_only_doubt or has_several_items:
+        several = f"items of '{place.label}'" if is_only_doubt else "tasks"
+        hint = "remove those that did finish from the playbook, and resume without --done"
+        raise AuthorError.of("resume-done", f"--done is refused: several {several} are in doubt on {host}", help=hint)
+    # Saving comes last, so a device that shows the task's lines may still lose them when it restarts.
+    if _may_save_device(task):
+        message = f"--done is refused: '{place.label}' has `save_when`, and {host} may not have saved its configuration"
+        raise AuthorError.of("resume-done", message, help="resume without --done, which repeats the task and saves")
+
+
+def _may_save_device(task: Task) -> bool:
+    if traits_of(task.resolved_action).name:  # a built-in module
+        return False
+    defaults = (options for layer in task.module_defaults if is_map(layer) for options in layer.values())
+    return any(is_map(options) and options.get("save_when", "never") != "never" for options in (task.args, *defaults))
 
 
 class Findings:
@@ -337,12 +359,7 @@ class Rehearsal(Replay):
                     raise AuthorError.of(
                         "resume-done", message, help="leave out --from, or restore the task and its item"
                     )
-                if len(places) > 1 or (len(place.loop.in_doubt) > 1 if place.loop else has_loop(task)):
-                    several = "tasks" if len(places) > 1 else f"items of '{place.label}'"
-                    hint = "remove those that did finish from the playbook, and resume without --done"
-                    raise AuthorError.of(
-                        "resume-done", f"--done is refused: several {several} are in doubt on {host}", help=hint
-                    )
+                _check_can_be_done(host, place, task, is_only_doubt=len(places) == 1)
 
     def _matched_hosts(self) -> set[str]:
         return {host for _, hosts in self.plays for host in hosts}

@@ -146,6 +146,7 @@ def test_resume_saves_the_lines_that_had_arrived(rack):
     rack.play("- cisco.ios.ios_config: {lines: [logging host one], save_when: changed}", code=2)
     rack.run("resume", "--yes", code=2)
     del switch.answers[save]
+    assert "may not have saved" in rack.run("resume", "--yes", "--done", "all", code=1)
     assert "changed=1" in rack.run("resume", "--yes")
     assert (switch.heard.count("logging host one"), switch.heard.count(save)) == (1, 3)
 
