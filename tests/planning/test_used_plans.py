@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
+import os
+import signal
+import subprocess
+import sys
+
 import pytest
+from waiting import shell_wait, wait_until
 
 WRITE = "{copy: {dest: out, content: '{{ token }}'}}"
 
@@ -40,3 +46,30 @@ def test_a_command_that_has_run_uses_it_up_whatever_it_reports(pyplay, task):
     plan_with_vault(pyplay, f"tasks: [{task}, {WRITE}]")
     assert pyplay("apply", "x.plan", "--vault-password-file", "wrong").code == 2
     assert "already applied" in pyplay("apply", "x.plan", "--vault-password-file", "right").err
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("task", "code"),
+    [
+        pytest.param("{command: touch made, vars: {ansible_python_interpreter: $PYTHON}}", 0, id="not sent"),
+        pytest.param("{command: $PYTHON -V}", 6, id="a command has begun"),
+    ],
+)
+def test_ctrl_c_uses_it_up_only_if_something_may_have_changed(pyplay, task, code):
+    root = pyplay.root
+    wait = f"if [ -e {root}/slow ]; then touch {root}/began; {shell_wait(root / 'go')}; fi"
+    tasks = task.replace("$PYTHON", str(root / "python"))
+    pyplay.write({
+        "python": f'#!/bin/sh\n{wait}\nexec {sys.executable} "$@"\n',
+        "site.yml": f"- {{hosts: all, gather_facts: false, tasks: [{tasks}]}}",
+    })  # fmt: skip
+    (root / "python").chmod(0o755)
+    assert pyplay("plan", "-ia,", "-clocal", "site.yml", "-ox.plan").code == 0
+    (root / "slow").touch()
+    command = [sys.executable, "-m", "pyplay", "apply", "x.plan"]
+    with subprocess.Popen(command, cwd=root, env=pyplay.environ, start_new_session=True) as apply:
+        wait_until((root / "began").exists)
+        os.killpg(apply.pid, signal.SIGINT)
+    (root / "go").touch()
+    assert (apply.returncode != 0, pyplay("apply", "x.plan").code) == (True, code)

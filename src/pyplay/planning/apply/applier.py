@@ -33,6 +33,7 @@ from pyplay.variables.versions import VERSIONS
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round
     from pyplay.engine.context import RunContext, TemplarSource
     from pyplay.engine.iterator import PlayIterator
@@ -93,18 +94,38 @@ class Applier(Observer):
         self.contradicted: dict[str, TaskResult] = {}
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
-        self._unanswered: set[tuple[str, str]] = set()  # by host and address, the tasks whose outcome is unknown
+        self._unanswered: dict[tuple[str, str], Task] = {}  # by host and address, the tasks whose outcome is unknown
+        self._unsent: set[tuple[str, int]] = set()  # by host and id, the tasks that Ctrl-C has kept from their host
 
     @property
     def may_have_acted(self) -> bool:
         """Whether any task may have changed something so far. One whose answer is missing may have."""
-        return self._has_acted or bool(self._unanswered)
+        return self._has_acted or not all(self._is_inert(host, task) for (host, _), task in self._unanswered.items())
+
+    def _is_inert(self, host: str, task: Task) -> bool:
+        """Whether there is evidence that `task` has changed nothing on `host`, although it has not answered."""
+        row, address = traits_of(task.resolved_action), stable_address(task.address)
+        steps = [step for step in self._approvals.host(host).steps if stable_address(step.address) == address]
+        if not row.name or row.writes_here or task.lifecycle or any(step.replacement for step in steps):
+            return False  # it can act outside its own calls to the host
+        if (host, task.id) in self._unsent:
+            return True
+        # A host refuses a call that would change something, if its settled step does not. Retries are not checked.
+        if not steps or task.until or task.retries or self.unplanned.may_deviate(task, host):
+            return False
+        return all(
+            step.settled and step.verdict is Verdict.NONE and step.managed and not step.handler for step in steps
+        )
+
+    def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
+        """Note the tasks of which nothing had been sent, as while their host was still being connected."""
+        self._unsent.update((task.host, task.task_id) for task in stopped if task.begun == 0)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
         del iterator
         if not _only_reads(task):
-            self._unanswered.update((host, task.address) for work in rounds for host in work.hosts)
+            self._unanswered.update({(host, task.address): task for work in rounds for host in work.hosts})
         return self._first_check.rounds(task, rounds) or self.unplanned.rounds(task, rounds)
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
@@ -154,7 +175,7 @@ class Applier(Observer):
         """Count the steps of a result."""
         del iterator
         if not result.in_doubt:
-            self._unanswered.discard((result.host, task.address))
+            self._unanswered.pop((result.host, task.address), None)
         self.unplanned.result_received(task, result)
         if not _only_reads(task):
             self._has_acted |= _may_have_acted(task, result)

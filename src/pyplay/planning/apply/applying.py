@@ -101,7 +101,7 @@ def apply_plan(
             console.write_note("The ledger has stopped the apply. A task that was running may have finished since.\n")
             _write_summary(project, console, applier, error.exit_code)
             raise
-        except AuthorError:  # such as a `vars_files` that a wrong vault password cannot open
+        except (AuthorError, KeyboardInterrupt):  # such as a wrong vault password, or Ctrl-C while the workers start
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
             raise
