@@ -130,6 +130,8 @@ def test_a_plan_runs_nothing_without_evidence_and_warns_of_useless_declarations(
     assert [path.name for path in (pyplay.root / "d").iterdir()] == ["old"]
     assert re.findall(r"'(.*)' in the setting read_only_tasks", planned.err) == ["Look at the disk", "command", "Write"]
     assert "did you mean 'Look at the disks'?" in planned.err
+    far_off = pyplay("plan", *WORDS, PYPLAY_READ_ONLY_TASKS="Check free space")
+    assert "no such task; did you mean 'Look at the disks'?" in far_off.err
 
 
 STAT = "{stat: {path: '{{ d }}/new'}, register: s}"

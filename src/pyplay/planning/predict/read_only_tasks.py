@@ -22,7 +22,7 @@ from pyplay.tasks.keywords import flag
 from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Collection, Iterator
 
     from pyplay.config.settings import Settings
     from pyplay.playbook.model import Task
@@ -61,10 +61,11 @@ def suggested_declaration(task: Task) -> str:
     return " ".join(task.label.split()).replace(" ;", ";").lstrip("#; ")  # these would begin a comment
 
 
-def declaration_warnings(tasks: Iterable[Task], settings: Settings) -> Iterator[Diagnostic]:
-    """Yield a warning for each declaration that has no effect, and seems to mean one of `tasks`.
+def declaration_warnings(tasks: Collection[Task], settings: Settings) -> Iterator[Diagnostic]:
+    """Yield a warning for each declaration that has no effect, and may be meant for one of `tasks`.
 
-    One that resembles no task is no mistake: it may belong to another playbook, or to an include that was skipped.
+    A line that names no task need not be a mistake: it may belong to another playbook, or to an include that was
+    skipped. So it is reported if it resembles a task, or if its role has an undeclared task that looks like a read.
     """
     declarations = _declarations(settings.read_only_tasks or "")
     named = [(name, task) for task in tasks for name in _names_of(task)] if declarations else []
@@ -75,12 +76,27 @@ def declaration_warnings(tasks: Iterable[Task], settings: Settings) -> Iterator[
             continue
         if name in dict(named):
             hint = "only a task with a name can be declared, and only a command, uri or a third-party module"
-        elif similar := difflib.get_close_matches(name, undeclared, n=1, cutoff=0.9):
+        elif similar := difflib.get_close_matches(name, undeclared, n=1, cutoff=0.8):
             hint = f"did you mean '{possible[similar[0]].label}'?"
+        elif reads := _undeclared_reads(line, tasks, settings):
+            likeliest = difflib.get_close_matches(line, reads, n=1, cutoff=0)[0]
+            hint = f"this plan has no such task; did you mean '{likeliest}'?"
         else:
             continue
         message = f"'{line}' in the setting read_only_tasks has no effect"
         yield Diagnostic("read-only-task", message, help=hint, severity=Severity.WARNING)
+
+
+def _undeclared_reads(line: str, tasks: Collection[Task], settings: Settings) -> list[str]:
+    """Return the lines that would declare further reads: in the role of `line`, or anywhere if it names no role."""
+    role, has_role, _ = line.partition(" : ")
+    return [
+        suggestion
+        for task in tasks
+        if (suggestion := suggested_declaration(task)) and not is_declared(task, settings)
+        if task.check_mode is None and not is_reading_command(task, task.args)  # those run without a declaration
+        if not has_role or (task.role and task.role.name in (role, role.rpartition(".")[2]))
+    ]
 
 
 def _can_be_declared(task: Task) -> bool:
