@@ -204,3 +204,14 @@ def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
     aws.s3.put_object(Bucket="second", Key="data", Body=b"1")
     aws.run("destroy", "--with-data")
     assert [each["Name"] for each in aws.s3.list_buckets()["Buckets"]] == ["first"]
+
+
+@pytest.mark.slow
+def test_a_bucket_is_no_orphan_when_its_endpoint_is_spelt_differently(aws):
+    aws.write(bucket("first"))
+    aws.run("apply")
+    aws.url += "/"
+    aws.write(bucket("first"))
+    for _ in range(2):  # the second time, the ledger has it under both spellings
+        assert "may be the same server" in aws.run("apply", "--prune", "--with-data")
+    assert [each["Name"] for each in aws.s3.list_buckets()["Buckets"]] == ["first"]

@@ -370,3 +370,60 @@ def test_a_printed_command_is_not_stopped_by_a_resource_that_is_not_listed(pypla
     (pyplay.root / "t/d/observed").unlink()
     words = shlex.split(apply(pyplay, "-ia,", "--prune").partition("remove it with: pyplay")[2].splitlines()[0])
     assert (words.count("--only"), pyplay(*words, "--auto-approve").code, files(pyplay)) == (2, 0, [])
+
+
+def test_a_mistyped_variable_keeps_what_a_deleted_one_prunes(pyplay):
+    def project(*, sites, users, mounts, ports, queues, backup):
+        pyplay.write({
+            "group_vars/all.yml": f"{{{sites}: 1, {users}: 1, mounts: 1, {backup}: 1}}",
+            "roles/r/defaults/main.yml": "users: 0",
+            "inv": f"a {ports}=1",
+        })  # fmt: skip
+        asked = {name: name for name in (*names, "backup")} | {"mounts": mounts}
+        # `backups` has never been defined, so it is no typo.
+        tasks = [copy(name, when=f"backups is defined or {asked[name]} | default(0) == 1") for name in asked]
+        write(pyplay, {"roles": ["r"], "vars": {queues: 1}, "tasks": tasks})
+
+    names = "sites", "users", "mounts", "ports", "queues"
+    project(**{name: name for name in names}, backup="backup")
+    apply(pyplay, "-iinv")
+    project(sites="sties", users="user", mounts="monuts", ports="Ports", queues="queus", backup="other")
+    apply(pyplay, "-iinv")  # this must not make the ledger accept the typos
+    check(judged(pyplay, "-iinv"), {name: f"may be a typo of `{name}`" for name in names} | {"backup": NOT_ASKED_FOR})
+    given = "-e{sites: 0, users: 0, monuts: 0, ports: 0, queues: 0}"
+    check(judged(pyplay, "-iinv", given), dict.fromkeys([*names, "backup"], NOT_ASKED_FOR))
+
+
+def test_an_older_copy_outside_git_removes_nothing_that_a_newer_one_has_wanted(pyplay):
+    pyplay.environ |= {"PYPLAY_LEDGER_URL": str(pyplay.root / "ledger.db"), "PYPLAY_STACK": "site"}
+    task = {"copy": {"dest": f"{pyplay.root}/t/{{{{ item }}}}", "content": "x"}, "loop": "{{ sites }}"}
+    write(pyplay, {"tasks": [task]})
+    site = (pyplay.root / "site.yml").read_text()
+    for name, sites in {"old": "[shop]", "new": "[shop, blog]"}.items():
+        pyplay.write({f"{name}/site.yml": site, f"{name}/group_vars/all.yml": f"sites: {sites}"})
+    for path in (pyplay.root / "old").rglob("*"):
+        os.utime(path, (1e9, 1e9))
+
+    def prune(name):
+        return pyplay("apply", f"{name}/site.yml", "-ia,", "-clocal", "--auto-approve", "--prune").out
+
+    prune("new")
+    assert ("the newer files of another copy" in prune("old"), files(pyplay)) == (True, ["blog", "shop"])
+    (pyplay.root / "old/group_vars/all.yml").touch()
+    assert (NOT_ASKED_FOR in prune("old"), files(pyplay)) == (True, ["shop"])
+
+
+def test_without_a_record_a_task_in_a_renamed_play_is_not_deleted(pyplay):
+    write(pyplay, {"tasks": [copy("switched", when="wanted is defined"), copy("deleted"), copy("stays")]})
+    apply(pyplay, "-ia,", "-ewanted=1")
+    with closing(sqlite3.connect(pyplay.root / ".pyplay/ledger.db")) as database, database:
+        database.execute("DELETE FROM pyplay_documents WHERE kind IN ('renewals', 'wanted')")
+    write(pyplay, {"hosts": "a", "tasks": [copy("switched", when="wanted is defined"), copy("stays")]})
+    check(judged(pyplay, "-ia,"), {"switched": NO_RECORD, "deleted": TASK_IS_GONE})
+
+
+def test_a_prune_names_the_modules_whose_work_it_cannot_remove(pyplay):
+    pyplay.write({"library/own.sh": "#!/bin/sh\necho '{\"changed\": true}'\n"})
+    write(pyplay, {"tasks": [{"own": {"name": "MAILTO"}}, {"command": "true"}, copy("file")]})
+    assert "does not know" not in apply(pyplay, "-ia,")
+    assert "The ledger does not know what own has made" in apply(pyplay, "-ia,", "--prune")

@@ -1,6 +1,10 @@
-"""Ask git about a project's checkout: which commit it has, and which files were deleted on purpose.
+"""Ask git about a project's checkout: whether it is behind another one, and which files were deleted on purpose.
 
-Where git is missing or fails, the answer is the one that removes nothing.
+A prune needs both answers. A task may be missing because this checkout lacks a colleague's commit, and a file of
+variables because the checkout is broken. Neither is a decision to remove anything.
+
+Where git fails, the answer is the one that removes nothing. Outside git, no file counts as deleted on purpose, and the
+modification times tell which of two copies is older.
 """
 
 from __future__ import annotations
@@ -8,6 +12,8 @@ from __future__ import annotations
 import hashlib
 import os
 import subprocess
+from contextlib import suppress
+from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -15,8 +21,11 @@ from pyplay.ledger.location import root_of
 from pyplay.planning.model.checkout import Checkout
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.run.project import Project
 
+_CONFIGURATION = ("*.y*ml", *(f"{name}/**/*" for name in ("tasks", "vars", "defaults", "group_vars", "host_vars")))
 _SET_FOR_HOOKS = ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")  # they may name another repository
 
 
@@ -31,14 +40,33 @@ def git_of(project: Project) -> Git:
     root, playbooks = root_of(project.settings, project.request), project.request.playbooks
     directory = Path(playbooks[0]).absolute().parent if playbooks else root
     is_snapshot = ".pyplay" in directory.parts  # a playset runs each revision from another one, below the root
-    return Git(directory, directory if is_snapshot else root)
+    if is_snapshot:  # the times of its files say when it was unpacked
+        return Git(directory, directory)
+    return Git(directory, root, cache(partial(_last_edit, project)))
+
+
+def _last_edit(project: Project) -> int:
+    """Return when the newest file of the project's tasks, variables or inventory was written."""
+    loader, inventory = project.loader, project.inventory
+    tops = {play.basedir for play in loader.plays.values()} | {files.basedir for files in inventory.vars_files}
+    tops |= {role.path for role in loader.roles.values()}
+    paths = {path for top in tops for pattern in _CONFIGURATION for path in Path(top).glob(pattern)}
+    paths.update(map(Path, (*project.request.playbooks, *inventory.parsed)))
+    newest = 0
+    for path in paths:
+        with suppress(OSError):  # an inventory may be a list of hosts
+            newest = max(newest, int(path.stat().st_mtime))
+    return newest
 
 
 class Git:
-    """The repository around `directory`, if there is one. Paths are relative to `root`."""
+    """The repository around `directory`, if there is one. Paths are relative to `root`.
 
-    def __init__(self, directory: Path, root: Path) -> None:
-        self._directory, self._root = directory, root
+    `last_edit` returns the `Checkout.time` of a project that is not in git, or 0 if that is unknown.
+    """
+
+    def __init__(self, directory: Path, root: Path, last_edit: Callable[[], int] = lambda: 0) -> None:
+        self._directory, self._root, self._last_edit = directory, root, last_edit
         self._exists = any(os.path.lexists(place / ".git") for place in (self._directory, *self._directory.parents))
         self._answers: dict[tuple[str, ...], str | None] = {}
 
@@ -46,13 +74,14 @@ class Git:
         """Return the checkout as it is now."""
         head = self._commits("--max-count=1", "HEAD")
         if not head or not self._ask("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
-            return Checkout(str(self._root))
+            return Checkout(str(self._root), time=self._last_edit(), place=_place(self._directory.resolve()))
         # CI plans on a temporary merge commit. If the branch is then fast-forwarded, only its own commit survives.
         branch = (each for each in self._commits("--max-count=1", "HEAD^2") if each.tree == head[0].tree)
         commit = next(branch, head[0])
         edits = self._ask("diff", "--name-only", "HEAD", "--") or ""
-        place = _digest(f"{os.uname().nodename} {self._root}")
-        return Checkout(str(self._root), commit.name, commit.time, edits and _digest(edits), place, commit.tree)
+        return Checkout(
+            str(self._root), commit.name, commit.time, edits and _digest(edits), _place(self._root), commit.tree
+        )
 
     def _commits(self, *arguments: str) -> list[_Commit]:
         lines = (self._ask("log", "--no-show-signature", "--format=%H %ct %T", *arguments, "--") or "").splitlines()
@@ -71,9 +100,11 @@ class Git:
 
     def lacks(self, earlier: Checkout) -> str:
         """Return what an apply from the checkout `earlier` had and this checkout lacks, or ""."""
-        if not earlier.commit:
-            return ""
         now = self.checkout()
+        if not earlier.commit:
+            # In the same place, older files are the user's own doing, such as a restored backup.
+            is_older_copy = earlier.place not in ("", now.place) and 0 < self._last_edit() < earlier.time
+            return "the newer files of another copy" if is_older_copy else ""
         if now.commit == earlier.commit:
             has_edits = earlier.edits in ("", now.edits) or earlier.place == now.place
             return "" if has_edits else "uncommitted changes"
@@ -131,6 +162,10 @@ class Git:
         except (OSError, ValueError):
             return None
         return None if done.returncode else os.fsdecode(done.stdout).strip()
+
+
+def _place(directory: Path) -> str:
+    return _digest(f"{os.uname().nodename} {directory}")
 
 
 def _digest(text: str) -> str:

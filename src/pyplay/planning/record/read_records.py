@@ -47,7 +47,7 @@ class ReadRecord(NamedTuple):
     Attributes:
         run: The name of the run.
         checkout: What the run was made from.
-        reads: The reads whose sources can vanish, as `portable` returns them.
+        reads: The reads of variables, and of other sources that can vanish, as `portable` returns them.
         conditions: The reads of conditions that may be the host's state, each with the digest of its condition.
         tasks: The `task_digest` of each task that the project had.
     """
@@ -192,7 +192,7 @@ class Renewals:
 
     def _body(self, of_tasks: Iterable[TaskReads], of_controller: frozenset[Read]) -> dict[str, Any]:
         project, root = self._project, self._checkout.root
-        reads = filter(_can_vanish, of_controller.union(*(each.all for each in of_tasks)))
+        reads = filter(_is_stored, of_controller.union(*(each.all for each in of_tasks)))
         conditions = {
             (digest, *portable(read, project, root))
             for each in of_tasks
@@ -211,10 +211,9 @@ def _with_sources(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[st
     return {**older, "reads": sorted(reads)}
 
 
-def _can_vanish(read: Read) -> bool:
-    if read.kind == read_log.VARIABLE:
-        return read.source not in ("", read_log.PRESENT, read_log.MAGIC, read_log.TASK)
-    return read.kind not in (read_log.STATE, read_log.HOST)
+def _is_stored(read: Read) -> bool:
+    """Whether a later prune compares `read`. An undefined variable counts, so that it is not taken for a new typo."""
+    return read.kind not in (read_log.STATE, read_log.HOST) and read.source != read_log.MAGIC
 
 
 def _has_unasked_groups(entry: LedgerEntry) -> bool:

@@ -5,6 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostPlan, Plan, Step
 from pyplay.planning.record.last_wanted import LastWanted
 from pyplay.planning.record.read_records import ReadRecord, ReadRecords, task_digest
@@ -33,6 +36,7 @@ class PlanCoverage:
         self._open_tasks: dict[Shortfall, OpenTasks] = {}
         self._digests: dict[str, str] = {}  # of the tasks, by address
         self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
+        self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
         self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
 
     @cached_property
@@ -112,6 +116,47 @@ class PlanCoverage:
     @cached_property
     def _evaluated_once(self) -> set[str]:
         return {stable_address(each.task.address) for each in self._trace.evaluations if each.task.run_once}
+
+    def is_in_renamed_play(self, claim: Claim) -> bool:
+        """Whether the play of `claim` is gone, but another play of its playbook has the task.
+
+        A play without a name is known by its `hosts`. Editing those gives all its tasks new addresses.
+        """
+        plays = [play.address for play in self._remover.project.loader.plays.values()]
+        if any(claim.address.startswith(play + SEPARATOR) for play in plays):
+            return False
+        for play in plays:
+            playbook = play.rpartition(SEPARATOR)[0] + SEPARATOR
+            if claim.address.startswith(playbook):
+                address = play + SEPARATOR + claim.address.removeprefix(playbook).partition(SEPARATOR)[2]
+                if stable_address(address) in self.loaded.addresses or self.loaded.include_of(address):
+                    return True
+        return False
+
+    def other_address(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return a phrase if the plan may manage the resource of `entry` under another address of its server, or "".
+
+        `http://s3:9000` and `http://s3.example.org:9000/` are two scopes, and nobody can tell from their spelling
+        whether they are one server. Their buckets are known to differ only if pyplay had to create the second one.
+        """
+        is_at_endpoint = entry.key.scope != claim.machine
+        for scope, resource in self._found_existing(claim.host).get(entry.key.id, ()):
+            if scope != entry.key.scope and (is_at_endpoint or resource.endpoint):
+                key = Key(scope, *resource.id)
+                other = self._remover.ledger.find([key]).get(key)
+                if other is None or other.ownership is not Ownership.OWNED:
+                    return f"a task finds one of this name on {scope}, which may be the same server"
+        return ""
+
+    def _found_existing(self, host: str) -> dict[ResourceId, list[tuple[str, Resource]]]:
+        """Return the resources that the steps of `host` want and need not create, each with its scope."""
+        if host not in self._existing:
+            existing = self._existing[host] = {}
+            for step in self.plan.hosts.get(host, HostPlan()).steps:
+                for resource in step.managed:
+                    if resource.after is not None and resource.change is not Change.CREATE:
+                        existing.setdefault(resource.id, []).append((key_of(host, step, resource).scope, resource))
+        return self._existing[host]
 
     def evidence(self, entry: LedgerEntry, claim: Claim, gap: str) -> Evidence:
         """Return what the plan knows about the task of `claim`. `gap` becomes `Evidence.gap`."""

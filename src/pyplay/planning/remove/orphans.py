@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE
 from pyplay.planning.remove.dispositions import PlannedResources
-from pyplay.planning.remove.evidence import Judgement, judge
+from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.suspects import Suspects
 from pyplay.planning.remove.uses import Uses
 from pyplay.playbook.action_table import traits_of
@@ -115,10 +115,20 @@ class ScopeView:
             return Judgement(has_ended=True, reason="")
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
-        judgement = judge(coverage.evidence(entry, claim, self.suspects.gap(entry, claim)))
+        judgement = judge(self._evidence(entry, claim))
         if judgement.has_ended and (newer := coverage.newer_checkout(entry, claim)):
             return Judgement(has_ended=False, reason=newer)
         return judgement
+
+    def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
+        coverage, gap = self._coverage, self.suspects.gap(entry, claim)
+        if self.manages(entry):  # the resource stays, whatever becomes of this claim
+            return coverage.evidence(entry, claim, gap)
+        evidence = coverage.evidence(entry, claim, gap or coverage.other_address(entry, claim))
+        # With a record, `suspects` follows a task into its renamed play. Without one, it would look deleted.
+        if not evidence.has_record and coverage.is_in_renamed_play(claim):
+            return evidence._replace(task_exists=True)
+        return evidence
 
     def is_unwanted(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended, or is not renewed by a checkout that is too old to judge it."""

@@ -14,6 +14,7 @@ from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.git import git_of
 from pyplay.planning.record.last_wanted import ClaimId, LastWanted
 from pyplay.planning.record.protection import check_removals, refuse
@@ -27,6 +28,7 @@ from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.remove.selection import removal_command
 from pyplay.planning.remove.stack_notes import stack_notes
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
 
@@ -140,12 +142,27 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         unproven += _with_commands(project, staying)
     removals = remover.spare_shared(removals, plan, basis.machines)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
-    notes += stack_notes(project, ledger, basis.stack, removals) if prunes else ()
+    if prunes:
+        notes += stack_notes(project, ledger, basis.stack, removals)
+        notes += _untracked_modules_note(plan)
     unwanted += ((each.claim.host, each.claim.order) for each in removals if each.revoked)
     orphans = Orphans(
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
     return orphans, unproven
+
+
+def _untracked_modules_note(plan: Plan) -> Iterator[str]:
+    """Name the third-party modules that report no resources. An item dropped from one of those stays on its host."""
+    steps = [step for _, host in planned_hosts(plan) for step in host.steps if not traits_of(step.action).name]
+    probed = (step for step in steps if step.verdict in (Verdict.NONE, Verdict.ACTION))
+    untracked = {step.action for step in probed if not (step.harmless or step.handler)}
+    untracked -= {step.action for step in steps if any(step.resources)}
+    if untracked:
+        yield (
+            f"The ledger does not know what {', '.join(sorted(untracked))} has made, so none of that is pruned. "
+            "Remove it with a task, such as one with `state: absent`."
+        )
 
 
 def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Removal]:

@@ -21,6 +21,7 @@ from pyplay.inventory.parsers import is_program
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.record.read_records import portable, project_reads
 from pyplay.planning.record.sources import missing_sources
+from pyplay.planning.remove.misspellings import Misspellings
 from pyplay.source import read_log
 from pyplay.source.read_log import Read
 from pyplay.startup.fork_safety import cached_property
@@ -65,9 +66,10 @@ class Comparison:
             *project.reads.parts.values(), *(each.reads.all | each.vars_files for each in trace.evaluations)
         )
         self._reads = defaultdict[tuple[str, str], dict[Read, Read]](dict)  # each with its portable form, by name
-        for read in reads:
-            now = portable(read, project, self._root)
+        portable_reads = {read: portable(read, project, self._root) for read in reads}
+        for read, now in portable_reads.items():
             self._reads[now.kind, now.name][read] = now
+        self._misspellings = Misspellings(project, self._root, portable_reads)
         self._required = [name for name in self._reads if name[0] in _MUST_EXIST]
         self._state = {read: doubt for read in reads if (doubt := self._state_doubt(read))}
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
@@ -78,11 +80,15 @@ class Comparison:
         commit = self._git.counterpart(record.checkout) if record else ""
         then = defaultdict[tuple[str, str], set[str]](set)
         for kind, name, source in record.reads if record else ():
+            if kind == read_log.VARIABLE and source in ("", read_log.PRESENT, read_log.TASK):
+                continue  # it was undefined, or the playbook itself has set it
             # Without this shortcut, the `host_vars` file of each host would be compared with those of all others.
             if kind != read_log.VARIABLE or source in self._scripts or not self._exists(source):
                 then[kind, name].add(source)
         compared = (pair for name in {*then, *self._required} for pair in self._reads[name].items())
         doubts = {read: doubt for read, now in compared if (doubt := self._doubt(now, then, commit))}
+        if record is not None:
+            doubts = dict(self._misspellings.doubts(record)) | doubts
         inventory = missing_sources(
             self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
         )
