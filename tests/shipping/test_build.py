@@ -16,7 +16,7 @@ from hosts import OLDEST_AND_NEWEST, builder, write_module
 import pyplay.remote
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.shipping.imports import Import, find_imports
-from pyplay.shipping.module_text import find_options, find_style
+from pyplay.shipping.module_text import find_options, find_style, handles_check_mode
 from pyplay.shipping.payload import runner_payload
 from pyplay.shipping.prepared import prepare_source, strip_docs
 from pyplay.shipping.search import ModuleSearch, builtin_directory
@@ -317,3 +317,17 @@ def test_only_code_shows_that_a_module_starts_programs(tmp_path: Path, source: b
 
 def _is_text(line: ast.stmt) -> bool:
     return isinstance(line, ast.Expr) and isinstance(line.value, ast.Constant) and isinstance(line.value.value, str)
+
+
+@pytest.mark.parametrize(
+    ("line", "handles"),
+    [
+        (b'[ "$_ansible_check_mode" = True ] || touch "$path"', True),
+        (b"# check_mode", True),
+        (b"# WANT_JSON, check_mode", True),
+        (b"  # TODO: support check_mode", False),
+        (b'touch "$path"', False),
+    ],
+)
+def test_a_script_handles_check_mode_in_its_code_or_declares_it(line: bytes, *, handles: bool) -> None:
+    assert handles_check_mode(b"#!/bin/sh\n" + line) is handles

@@ -22,8 +22,8 @@ from pyplay.shipping.module_text import (
     PYPLAY_UTILS,
     find_options,
     find_style,
+    handles_check_mode,
     named_interpreter,
-    reads_check_mode,
     runnable,
 )
 from pyplay.shipping.parts import REMOTE_DIRECTORY, Part, PartLibrary
@@ -104,7 +104,7 @@ class BuiltModule:
         """
         if self.style == "pyplay" or any(part.name == ANSIBLE_UTILS + ".basic" for part in self.parts):
             return True
-        return any(reads_check_mode(part.source) for part in (self.main, *self.parts))
+        return any(handles_check_mode(part.source) for part in (self.main, *self.parts))
 
     @cached_property
     def secret_options(self) -> tuple[str, ...]:

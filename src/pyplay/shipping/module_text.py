@@ -81,6 +81,10 @@ def find_options(tree: ast.Module) -> dict[str, Any] | None:
     return None
 
 
-def reads_check_mode(source: bytes) -> bool:
-    """Whether a script names the argument that asks for check mode, outside of its comment lines."""
-    return any(b"_ansible_check_mode" in line and not line.lstrip().startswith(b"#") for line in source.splitlines())
+def handles_check_mode(source: bytes) -> bool:
+    """Whether a script's code names check mode, or a comment declares it, as in `# WANT_JSON, check_mode`.
+
+    A sentence in a comment does not count, since it may just as well say that the script has no check mode.
+    """
+    lines = (line.strip() for line in source.splitlines() if b"check_mode" in line)
+    return any(not line.startswith(b"#") or b"check_mode" in map(bytes.strip, line[1:].split(b",")) for line in lines)
