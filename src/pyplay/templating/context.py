@@ -18,7 +18,7 @@ from jinja2.utils import missing
 from pyplay.source.reads import check_user_written
 from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.lazy import LazyList, LazyMap
-from pyplay.templating.scope import MISSING
+from pyplay.templating.scope import MISSING, unwrapped
 
 if TYPE_CHECKING:
     from pyplay.templating.rendering import Renderer
@@ -64,7 +64,7 @@ class VarsView(NameView):
 
     def name_in_messages(self) -> str:
         """Return this mapping's name for messages: `hostvars['name']` for another host's variables, else `vars`."""
-        scope: Any = self.templar.scope
+        scope = unwrapped(self.templar.scope)
         host = getattr(scope, "name", None)
         return f"hostvars['{host}']" if host is not None and getattr(scope, "play", None) is None else "vars"
 

@@ -13,7 +13,7 @@ from pyplay.source import inputs
 from pyplay.source.reads import SetBy, check_user_written, is_credential, who_may_set
 from pyplay.source.text import SourceList, SourceMap, origin_of
 from pyplay.templating.omit import OMIT
-from pyplay.templating.scope import MISSING
+from pyplay.templating.scope import MISSING, Scope, ScopeWrapper, unwrapped
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -64,37 +64,34 @@ def for_variable(templar: Templar, name: str, raw: object) -> Templar:
 
 
 def _with_option_scope(templar: Templar, *, strict: bool) -> Templar:
-    scope: Any = _OptionScope(templar.scope, strict=strict)
-    return templar.with_scope(scope)
+    return templar.with_scope(_OptionScope(templar.scope, strict=strict))
 
 
-class _OptionScope:
+class _OptionScope(ScopeWrapper):
     """A scope that prefers user variables to facts. See `for_option`."""
 
-    __slots__ = ("_base", "_strict")
+    __slots__ = ("_strict",)
 
-    def __init__(self, base: Any, *, strict: bool) -> None:
-        self._base, self._strict = base, strict
+    def __init__(self, base: Scope, *, strict: bool) -> None:
+        super().__init__(base)
+        self._strict = strict
 
     def get(self, name: str, /) -> Any:
-        value = self._base.get(name)
+        value = self.base.get(name)
         if name == "hostvars" and hasattr(value, "seen_by"):  # apply the same rule to other hosts' variables
             return value.seen_by(partial(_with_option_scope, strict=self._strict))
-        user_value = _without_facts(self._base, name, value)
+        user_value = _without_facts(self.base, name, value)
         return value if user_value is MISSING and (not self._strict or is_builtin_fact(name)) else user_value
 
     def names(self) -> Iterator[str]:
-        return (name for name in self._base.names() if self.get(name) is not MISSING)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._base, name)
+        return (name for name in self.base.names() if self.get(name) is not MISSING)
 
 
 def _without_facts(scope: Any, name: str, value: Any) -> Any:
     """Return the value that `name` would have without facts. `value` is its current value in `scope`."""
     # Look through the scopes that are laid over the host's own (`OverlayScope`). They hold the loop variables, and the
     # facts that earlier loop items and retries returned.
-    while hasattr(scope, "parts"):
+    while hasattr(scope := unwrapped(scope), "parts"):
         overlay, (extra, scope) = scope, scope.parts
         if name in extra:
             if not overlay.is_fact(name):

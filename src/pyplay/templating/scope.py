@@ -1,6 +1,6 @@
 """Scopes, in which a templar looks up variables by name. A scope returns *raw* values, which are not rendered yet.
 
-The scope of a real task is `variables.scope.VariableScope`. This module has the protocol and two simple scopes.
+The scope of a real task is `variables.scope.VariableScope`. This module has the protocol and the simple scopes.
 """
 
 from __future__ import annotations
@@ -125,6 +125,42 @@ class OverlayScope:
     def is_constant(self, name: str, /) -> bool:
         """Whether `name` is a constant of the scope below. An overlay may hold a result that is still being built."""
         return name not in self._extra and self._base.is_constant(name)
+
+
+class ScopeWrapper:
+    """Passes everything on to the scope `base`. A subclass overrides `get` to watch or change what templates read."""
+
+    __slots__ = ("base",)
+
+    def __init__(self, base: Scope) -> None:
+        self.base = base
+
+    def get(self, name: str, /) -> Any:
+        """Return the raw value of `name`, or MISSING."""
+        return self.base.get(name)
+
+    def names(self) -> Iterable[str]:
+        """Return all names."""
+        return self.base.names()
+
+    def is_injected(self, name: str, /) -> bool:
+        """Whether `name` is an injected fact of the wrapped scope."""
+        return self.base.is_injected(name)
+
+    def is_fact(self, name: str, /) -> bool:
+        """Whether the value of `name` is a fact in the wrapped scope."""
+        return self.base.is_fact(name)
+
+    def is_constant(self, name: str, /) -> bool:
+        """Whether the value of `name` is never changed in place."""
+        return self.base.is_constant(name)
+
+
+def unwrapped(scope: Scope) -> Any:
+    """Return the scope inside any `ScopeWrapper`s. Only that one can tell where its variables come from."""
+    while isinstance(scope, ScopeWrapper):
+        scope = scope.base
+    return scope
 
 
 class SelfReference(Trusted):

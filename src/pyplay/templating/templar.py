@@ -28,7 +28,7 @@ from pyplay.templating.memo import INPUTS, Inputs, note_impure
 from pyplay.templating.noted_reads import NOTED_MAPS
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import MAY_HOLD_INTEGERS, check_integers
-from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
+from pyplay.templating.scope import MISSING, OverlayScope, SelfReference, unwrapped
 from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, deferred_error
@@ -239,9 +239,9 @@ class Templar:
     def _track_short_variable(self, name: str, raw: Any, value: Any) -> None:
         """Record the variable `name` as a secret if its `value` is short and came from a vault; see `secrecy.short`."""
         if is_short(value):
-            scope: Any = self.scope
+            scope = unwrapped(self.scope)
             while hasattr(scope, "parts") and name not in scope.parts[0]:  # skip overlays that do not define it
-                scope = scope.parts[1]
+                scope = unwrapped(scope.parts[1])
             source = None if hasattr(scope, "parts") or not hasattr(scope, "source_of") else scope.source_of(name)
             self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, source and source.origin))
 

@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.reads import is_data, restricts_data
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, mark_trusted, origin_of
 from pyplay.templating.accumulation import accumulation_of
-from pyplay.templating.scope import MISSING
+from pyplay.templating.scope import MISSING, ScopeWrapper
 from pyplay.templating.templar import Templar
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
@@ -103,20 +103,21 @@ def _watching_templar(
     )
 
 
-class _WatchedScope:
+class _WatchedScope(ScopeWrapper):
     """Wraps a scope, and calls `on_read` for each variable that is read and whose raw value passes `test`.
 
     This includes other hosts' variables that are read through `hostvars`.
     """
 
-    __slots__ = ("_base", "_on_read", "_test")
+    __slots__ = ("_on_read", "_test")
 
     def __init__(self, base: Scope, on_read: Callable[[str], object], test: Callable[[object], bool]) -> None:
-        self._base, self._on_read, self._test = base, on_read, test
+        super().__init__(base)
+        self._on_read, self._test = on_read, test
 
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
-        raw = self._base.get(name)
+        raw = self.base.get(name)
         if isinstance(raw, HostVars):
             return raw.seen_by(lambda templar: _watching_templar(templar, self._on_read, self._test))
         if name not in _MAGIC_NAMES and self._test(raw) and not self._is_trusted_scalar(name, raw):
@@ -125,26 +126,6 @@ class _WatchedScope:
 
     def _is_trusted_scalar(self, name: str, raw: Any) -> bool:
         """Whether `raw` is a number or boolean from a user's file. Unlike strings, these carry no mark of trust."""
-        base = self._base
+        base = self.base
         source = base.source_of(name) if isinstance(raw, (int, float)) and isinstance(base, VariableScope) else None
         return source is not None and source.origin is not None
-
-    def names(self) -> Iterable[str]:
-        """Return the names of all variables."""
-        return self._base.names()
-
-    def is_injected(self, name: str, /) -> bool:
-        """Whether `name` is a fact that is also a variable, while `inject_facts_as_vars` is left at its default."""
-        return self._base.is_injected(name)
-
-    def is_constant(self, name: str, /) -> bool:
-        """Whether the value of `name` is never changed in place."""
-        return self._base.is_constant(name)
-
-    def is_fact(self, name: str, /) -> bool:
-        """Whether the value of `name` is a fact."""
-        return self._base.is_fact(name)
-
-    def __getattr__(self, name: str) -> Any:
-        """Delegate other attributes to the wrapped scope."""
-        return getattr(self._base, name)

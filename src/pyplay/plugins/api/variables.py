@@ -15,7 +15,7 @@ from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.templating.context import NameView, ScopeContext, VarsView
 from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import RAW_MAP, LazyMap
-from pyplay.templating.scope import MISSING
+from pyplay.templating.scope import MISSING, ScopeWrapper
 from pyplay.templating.values import defined_members
 from pyplay.variables.magic import FALLBACKS
 
@@ -269,7 +269,7 @@ def with_plugin_variables(templar: Any, variables: Variables, *, only: bool = Fa
     return templar.with_scope(_PluginScope(variables, templar.scope, only=only))
 
 
-class _PluginScope:
+class _PluginScope(ScopeWrapper):
     """A scope over the variables that a plugin passes on, usually a copy of its `task_vars`.
 
     `is_fact` is delegated to the original scope. So a copied fact is still recognized as a fact, and cannot set a
@@ -277,18 +277,16 @@ class _PluginScope:
     """
 
     def __init__(self, variables: Variables, base: Scope, *, only: bool) -> None:
-        self._variables, self._base, self._only = variables, base, only
+        super().__init__(base)
+        self._variables, self._only = variables, only
 
     def get(self, name: str, /) -> Any:
         if name in self._variables:
             return self._variables[name]
-        return MISSING if self._only else self._base.get(name)
+        return MISSING if self._only else self.base.get(name)
 
     def names(self) -> Iterable[str]:
-        return [name for name in (*self._variables, *(() if self._only else self._base.names())) if name != "vars"]
+        return [name for name in (*self._variables, *(() if self._only else self.base.names())) if name != "vars"]
 
     def is_constant(self, name: str, /) -> bool:
-        return name not in self._variables and self._base.is_constant(name)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._base, name)
+        return name not in self._variables and self.base.is_constant(name)

@@ -17,7 +17,7 @@ from pyplay.source.reads import SetBy, data_as_option_error, is_data, who_may_se
 from pyplay.source.shapes import is_map
 from pyplay.templating.omit import OMIT
 from pyplay.templating.own_variables import for_option
-from pyplay.templating.scope import MISSING, OverlayScope
+from pyplay.templating.scope import MISSING, OverlayScope, unwrapped
 from pyplay.variables.trust import resolve_tracking_data
 
 if TYPE_CHECKING:
@@ -106,4 +106,4 @@ def _without_facts(sources: OptionSources, name: str) -> Any:
         extra, scope = scope.parts
         if name in extra and not is_fact:
             return extra[name]
-    return scope.find_without_facts(name)
+    return unwrapped(scope).find_without_facts(name)

@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.source.blocking import AHEAD, NotAhead, refuse_ahead
+from pyplay.templating.scope import ScopeWrapper
 
 if TYPE_CHECKING:
     from collections.abc import Container, Coroutine, Generator, Iterable
@@ -83,37 +84,22 @@ def with_guarded_names(base: Templar, names: Container[str]) -> Templar:
     )
 
 
-class _WatchedScope:
+class _WatchedScope(ScopeWrapper):
     """A scope that raises NotAhead if one of `names` is read by code that is running ahead."""
 
-    __slots__ = ("_base", "_names")
+    __slots__ = ("_names",)
 
     def __init__(self, base: Scope, names: Container[str]) -> None:
-        self._base, self._names = base, names
+        super().__init__(base)
+        self._names = names
 
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
         if name in self._names:
             refuse_ahead()
-        return self._base.get(name)
+        return self.base.get(name)
 
     def names(self) -> Iterable[str]:
         """Return all names. This counts as reading the guarded names."""
         refuse_ahead()
-        return self._base.names()
-
-    def is_injected(self, name: str, /) -> bool:
-        """Whether `name` is a fact injected as a variable."""
-        return self._base.is_injected(name)
-
-    def is_constant(self, name: str, /) -> bool:
-        """Whether the value of `name` is never changed in place."""
-        return self._base.is_constant(name)
-
-    def is_fact(self, name: str, /) -> bool:
-        """Whether the value of `name` is a fact."""
-        return self._base.is_fact(name)
-
-    def __getattr__(self, name: str) -> Any:
-        """Delegate other attributes to the wrapped scope."""
-        return getattr(self._base, name)
+        return self.base.names()
