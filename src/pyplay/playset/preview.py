@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import operator
 import time
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
@@ -82,7 +81,7 @@ def _preview_all(
     """Add the result of each of `calls` to its record."""
     with ThreadPoolExecutor(playset.max_parallel) as threads:
         try:
-            for record, preview in zip(records, threads.map(operator.call, calls), strict=True):
+            for record, preview in zip(records, threads.map(lambda call: call(), calls), strict=True):
                 record.update(preview)
         except KeyboardInterrupt:
             project.jobs.cancel()

@@ -231,7 +231,9 @@ class _WatchedRun:
         from pyplay.inventory.patterns import names_within  # noqa: PLC0415  # not before the zygote is forked
 
         project = self._project
-        if self._kind in ("run", "apply") and not (self._words or project.request.check):
+        is_real = self._kind in ("run", "apply") and not (self._words or project.request.check)
+        if is_real and all(map(os.path.isfile, project.request.playbooks)):  # a mistyped name is worth no inventory
+            project.send_warnings_to(lambda _: None)  # the inventory's would distract from the error
             with suppress(AuthorError):  # the inventory is broken, too
                 hosts = [*names_within(project.inventory, project.options.limit or "all")]
                 for playbook in project.request.playbooks:
