@@ -15,6 +15,7 @@ from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdic
 from pyplay.planning.model.values import Pending
 from pyplay.planning.render.removals_document import orphans_document, removal_document
 from pyplay.planning.render.unknown_text import without_unknown_deletions
+from pyplay.playbook.action_table import traits_of
 from pyplay.report.former_secrets import FormerSecrets
 from pyplay.startup.dataclass import replace
 
@@ -105,10 +106,18 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool
         ],
         **({"may_remove": may_remove} if may_remove else {}),
         **({"preview": preview} if preview else {}),
+        **({"uncompared": True} if _has_uncompared_files(step) else {}),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": diff,
     }
+
+
+def _has_uncompared_files(step: Step) -> bool:
+    """Whether `step` may write files whose state the plan has not recorded, as it does for most undecided steps."""
+    traits = traits_of(step.action)
+    is_open = step.verdict is Verdict.UNDECIDED and not (step.harmless or step.probes or step.calls)
+    return is_open and (traits.whole_file or traits.edits_file)
 
 
 def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:

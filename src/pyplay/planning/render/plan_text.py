@@ -216,6 +216,8 @@ def _reason_lines(step: JsonObject, told: set[str]) -> Iterator[str]:
         yield f"depends on {reason}; shown with present values"
     elif reason and (reason not in told or step["verdict"] == "undecided"):
         yield f"depends on {reason}"
+    if step.get("uncompared"):
+        yield "apply will not notice if its files change after this plan"
     if step["open_ended"]:
         yield "its tasks, and tasks that use its variables, are not checked against the plan"
 
