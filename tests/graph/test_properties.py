@@ -17,7 +17,7 @@ from pyplay.graph.slots import Job, SlotRequest, Slots
 from pyplay.graph.walk import FINE, HostWalk, Route
 from pyplay.ledger import model as ledger
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.ordering import in_reverse
+from pyplay.planning.remove.task_order import in_reverse
 from pyplay.playbook.model import Task
 
 Needs = list[set[int]]

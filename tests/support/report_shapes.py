@@ -34,13 +34,13 @@ from pyplay.planning.record.protection import check_removals, check_tasks
 from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.dispositions import PlannedResources, decide
-from pyplay.planning.remove.ordering import in_reverse
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall, _arguments_for
 from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements
-from pyplay.planning.remove.runs import RunUndo
+from pyplay.planning.remove.task_order import in_reverse
 from pyplay.planning.remove.trace import Trace
+from pyplay.planning.remove.undoing import RunUndo
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.pictures import orphans_of
 from pyplay.run.request import RunRequest

@@ -3,7 +3,21 @@
 A *plan* predicts what each task will change on each host, and an *apply* runs the playbooks while checking each task
 against the plan. Both are ordinary runs with a special mode in the workers. Plain runs load only what chooses a mode.
 
-These terms are used throughout. `ledger/model.py` explains those of the *ledger*, the database of applied resources.
+A sub-package imports only those below it:
+
+    apply      carries out a plan, and stops a host that no longer matches it
+    predict    makes a plan
+    lifecycle  the task keyword `lifecycle`, and the modes of runs without a plan
+    remove     prune, destroy and undo
+    record     finds out what tasks manage, and writes that to the ledger
+    file       saved plans
+    render     a plan as JSON, text and Markdown
+    snapshot   what a plan read on the controller, for its apply
+    model      the data that all of them share
+
+The *ledger* is the database of applied *resources*, such as files and packages. It holds a *claim* for each task that
+manages one. A *stack* is the claims of one playbook, and a *scope* is the machine or server that has the resource.
+`ledger/model.py` has the details. These terms are used throughout, too:
 
 - A *step* is a plan's entry for one task or loop item on one host.
 - An *address* is a name for a task that stays the same between runs (see `playbook/addresses.py`).
@@ -14,4 +28,7 @@ These terms are used throughout. `ledger/model.py` explains those of the *ledger
   is *contingent* if it runs only after a failure.
 - A step that is not settled may have an *expectation*: what it does if the host stays as it is now.
 - An *orphan* is a recorded resource that no task manages any more.
+
+Two idioms recur. `str.__str__(text)` turns a string from YAML, which carries its origin and may be a template, into
+plain data. `traits_of(action).name` is empty unless the module is built in.
 """

@@ -1,7 +1,7 @@
-"""The factories of the workers' modes. They import a mode when called, so that the controller need not.
+"""Create the *mode* of a run's workers, which decides whether they run tasks plainly, record them or plan them.
 
-The controller sends one of these functions to the zygote, which is the process that forks the workers. The zygote
-calls the function.
+Only the workers need a mode's code, and importing it takes time. So the controller sends one of these functions to the
+zygote, the process that forks the workers. The import happens when the zygote calls it.
 """
 
 from __future__ import annotations
@@ -28,14 +28,14 @@ def plain_mode(ledger_view: LedgerView | None = None) -> RunMode:
 
 
 def guard_mode(playbooks: Sequence[str]) -> RunMode:
-    """Return a `GuardMode`."""
+    """Return the mode of a run that records nothing, but respects the ledger's `prevent_destroy`."""
     from pyplay.planning.lifecycle.guard_mode import GuardMode  # noqa: PLC0415  # see the docstring
 
     return GuardMode(playbooks)
 
 
 def plan_mode(journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool) -> RunMode:
-    """Return a `PlanMode`."""
+    """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs."""
     from pyplay.planning.predict.plan_mode import PlanMode  # noqa: PLC0415  # see the docstring
     from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
 

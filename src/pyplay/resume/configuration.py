@@ -1,4 +1,9 @@
-"""Keep the settings of a stopped run, from whichever origin, and put them in force again. No password is kept."""
+"""Keep the settings of a stopped run, and put them in force again when it is resumed.
+
+`ANSIBLE_INVENTORY=staging pyplay site.yml` may be resumed from a shell that lacks the variable. Its second half must
+not go to the default inventory. So the checkpoint has the values themselves, whether they came from the environment or
+from a file. It has no passwords; those are read again.
+"""
 
 from __future__ import annotations
 

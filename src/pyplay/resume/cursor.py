@@ -1,4 +1,12 @@
-"""How far the replay has brought one host in its steps."""
+"""Track how far the replay of a checkpoint has brought one host.
+
+The checkpoint has the host's finished tasks (its *steps*), and the tasks at which it stopped (its *places*). For each
+task that the engine comes to, the cursor says whether a step answers it or the host has to run it. Steps are found by
+their task's address, not by position, because the user may have edited the playbook.
+
+The hard case is a host that stopped inside a looped include, whose list the user has then corrected. `Cursor.revise`
+keeps the steps of the items that are still there, and drops the others.
+"""
 
 from __future__ import annotations
 
@@ -125,6 +133,7 @@ class Cursor:
                 begun[position] = indexes
         item_vars = new.includes[0].item_vars if new.includes else {}
         uses_positions = "ansible_index_var" in item_vars or "ansible_loop" in item_vars
+        # The last item that was begun is the one in which the host stopped. Those before it are finished.
         found = match(before, after, [*begun][:-1], uses_positions=uses_positions)
         kept = {found.positions[position]: old.includes[position] for position in begun if position in found.positions}
         fresh = [call for position, call in enumerate(new.includes) if position not in kept]

@@ -1,4 +1,11 @@
-"""The journal: what each host of a plain run has done so far. It is kept in memory, and is cheap to keep."""
+"""The journal: what each host of a plain run has done so far. If the run stops, `stops` makes a checkpoint of it.
+
+The journal observes the engine. It adds an entry (`SentTask`) when a task is sent, and completes it with the result. An
+entry without a result is thus a task that may or may not have run.
+
+Every plain run pays for this, and most never stop. So the journal computes no fingerprints, and keeps a whole result
+only if later tasks may read it, as after `register`.
+"""
 
 from __future__ import annotations
 
@@ -111,7 +118,7 @@ class ProgressJournal(ForwardingObserver):
         history = None if self.is_dry else self.history
         self.files = PendingFiles(name, self.context.inventory, self._warn_not_stored, history, self._applies)
         save = None if self.is_dry else self._save_pending
-        self.pending = PendingHandlers(self.context.observer, {}, save, on_run=self._settle)
+        self.pending = PendingHandlers(self.context.observer, {}, save, on_run=self._clear_handler)
 
     def _save_pending(self, pending: Mapping[str, Mapping[str, str]]) -> None:
         self.files.save(pending)
@@ -189,10 +196,10 @@ class ProgressJournal(ForwardingObserver):
         self.batch, self.batched = None, set()
         earlier = {host: self.files.earlier(host) for host in hosts if host not in self._earlier}
         self._earlier |= earlier
-        self._meet_earlier({host: handlers for host, handlers in earlier.items() if handlers})
+        self._take_earlier_handlers({host: handlers for host, handlers in earlier.items() if handlers})
         self.pending.play_began(play, hosts)
 
-    def _meet_earlier(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
+    def _take_earlier_handlers(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
         """Carry the handlers of earlier runs over if the user has asked for that. Otherwise warn about them."""
         if self._runs_earlier:
             for host, handlers in earlier.items():
@@ -304,7 +311,10 @@ class ProgressJournal(ForwardingObserver):
         entry.outcome = result if _is_needed_whole(result) else (result.changed, result.skipped, result.notify)
         entry.ended = time.time()
         entry.uncommitted |= result.uncommitted or {}
-        entry.has_failed, entry.loop = has_failed, entry.loop if has_failed or result.includes else None
+        entry.has_failed = has_failed
+        if not (has_failed or result.includes):  # the host cannot stop within this loop any more
+            entry.loop = None
+        # A doubt from the stopped run ends only when the host has answered for the task, or for all items in doubt.
         if result.in_doubt and has_failed:
             entry.leave_unanswered("unknown")
         elif not (entry.loop.in_doubt if entry.loop else has_failed and result.unreachable):
@@ -317,7 +327,7 @@ class ProgressJournal(ForwardingObserver):
         if result.notify and result.changed and not result.failed and self._misspelt(result.notify):
             self.notify_for(host, task, result.notify)  # the run is about to end with an error
 
-    def _settle(self, host: str, handler: Task) -> None:
+    def _clear_handler(self, host: str, handler: Task) -> None:
         """Forget `handler`, which has run on `host`."""
         self.pending.write()
         if not self.is_dry:

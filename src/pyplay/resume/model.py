@@ -1,6 +1,9 @@
 """A checkpoint, which holds all that is needed to resume a run.
 
 `codec` stores these records by the names of their fields. A new field needs a default, which is what older files mean.
+
+It holds no position of the engine. For each host it has the finished tasks with their results (`Step`), from which a
+replay finds the position again, and for an unfinished host how it stopped (`Stop`).
 """
 
 from __future__ import annotations
@@ -100,7 +103,7 @@ class Checkpoint:
         last_play: The address of the last play that began.
         produced: The names of the variables that tasks have set, which fingerprints leave out.
         handler_labels: The names of the pending handlers, by key.
-        answers, orders: As in `Journal`, without the private answers.
+        answers, orders: As in `ProgressJournal`, without the private answers.
         secrets: The texts to mask, since the stored results may contain them.
         routes: Where the hosts and the delegates led; see `routes`.
         environment: The digests of the environment variables that lookups have read, by name.

@@ -1,4 +1,8 @@
-"""Read the checkpoints of formats 1 and 2, which are pickles. Only data that the key has authenticated may get here."""
+"""Read the checkpoints of formats 1 and 2, which are pickles. Only data that the key has authenticated may get here.
+
+Unpickling can run code, and a pickle names classes by their module and has their fields by position. The tables here
+map what releases wrote to today's classes, so that a run which stopped before an upgrade can still be resumed.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,10 @@
 """Carry pending handlers over from one run to the next. Applies and plain runs differ only in where they store them.
 
-A handler is *pending* if it was notified but has not run. The next run runs it at the first flush after the task that
-had notified it. If the host does not reach that task, the handler runs at the end of the play.
+A handler is *pending* if it was notified but has not run. Say that a task changes `nginx.conf`, and the host fails
+before "Restart nginx". The next run finds the file right and notifies nothing, so the restart would be lost.
+
+A handler that is carried over runs at the first flush after the task that had notified it, so that it does not come
+before that task. If the host does not reach the task, the handler runs at the end of the play.
 
 A host's pending handlers are a mapping from the digest of each handler's name to the digest of the notifying task's
 address.
@@ -109,6 +112,7 @@ class PendingHandlers(ForwardingObserver):
             self._remove(host, self._including.pop(host))
 
     def _end_include(self, iterator: PlayIterator, host: str) -> None:
+        """If `host` has left the tasks that a handler included, record that the handler has run."""
         if host in self._including:
             state = iterator.state(host)
             if not state.in_handlers or state.phase is Phase.HANDLERS:

@@ -64,6 +64,7 @@ class PickedHosts:
                 return None
 
         still_holds = None if sources else holds(host)
+        # It would pick `host` again. If that is unknown, a task that ran on several hosts has not picked just one.
         if still_holds or (still_holds is None and self._host_counts[step.key] > 1):
             return []
         return [other for other in others if not self._cursors[other].knows(step.key) and holds(other) is not False]

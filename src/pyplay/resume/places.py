@@ -1,4 +1,8 @@
-"""Divide the tasks that were sent to a stopped host into those that are finished and those that must run again.
+"""Divide the tasks that were sent to a stopped host into the finished ones and its *places*, which must run again.
+
+The place is not always the last task. Say that "Migrate" fails, and an `always` section then removes a lock file. The
+host goes on at "Migrate", and the cleanup counts as not done, since it must follow again. A failure that a `rescue` has
+handled is finished. Under the graph strategy, several tasks run at once, so a host may have several places.
 
 Of a task, this reads only `id`, `label` and `resolved_action`, so it works as well on the log of a killed run.
 """
@@ -96,7 +100,8 @@ def divide(host: str, entries: Sequence[SentTask], stages: Stages, *, has_failed
     kept = list(entries)
     # A host that has failed goes back to its first failure. One that was only cut off may be in a `rescue`.
     is_cut_off = bool(kept) and _is_unreachable(kept[-1])
-    if kept[-1].is_failing if is_cut_off else has_failed:
+    goes_back = kept[-1].is_failing if is_cut_off else has_failed
+    if goes_back:
         while kept and kept[-1].is_recovering:
             kept.pop()
     stopped = [entry for entry in kept if _must_run_again(entry, kept[-1], stages)]
@@ -137,7 +142,9 @@ def _must_run_again(entry: SentTask, last: SentTask, stages: Stages) -> bool:
 
 def how_it_ended(entry: SentTask) -> str:
     """Return the word for a task that has stopped its host."""
-    return "interrupted" if entry.outcome is None else "unreachable" if _is_unreachable(entry) else "failed"
+    if entry.outcome is None:
+        return "interrupted"
+    return "unreachable" if _is_unreachable(entry) else "failed"
 
 
 def _is_unreachable(entry: SentTask) -> bool:

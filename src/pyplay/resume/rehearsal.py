@@ -1,4 +1,12 @@
-"""Replay a checkpoint without any host, to find out whether the run can go on and what the user has to decide."""
+"""Replay a checkpoint without any host, to find out whether the run can go on and what the user has to decide.
+
+A real replay would find an edited or missing task only on its way, when other hosts may already be running. So the
+playbooks first go through the engine once with every unfinished task skipped. That finds three kinds of thing:
+
+- Errors, such as that the task at which a host stopped is gone.
+- Questions, such as a finished task that was edited, or a command that was sent and never answered.
+- Where each host would go on, which `resume --check` shows.
+"""
 
 from __future__ import annotations
 
@@ -137,7 +145,7 @@ class Rehearsal(Replay):
         super().play_began(play, hosts)
         self._unfinished = [host for host in hosts if host in self.checkpoint.stops and not self.is_held(host)]
 
-    def _meet_earlier(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
+    def _take_earlier_handlers(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
         """Do nothing, so that only the real run warns about them."""
 
     def _pass_by(self, host: str, task: Task) -> None:
@@ -160,7 +168,7 @@ class Rehearsal(Replay):
         if (host, task.id) in self._pool.revisers:
             self._evaluated.add((host, index))
 
-    def _judge(self, host: str, task: Task, revision: Revision | None) -> None:
+    def _check_revision(self, host: str, task: Task, revision: Revision | None) -> None:
         if revision is None:
             self.unclear_loops.add((host, self._key(task)[0]))
             self.risks.add(
@@ -260,13 +268,10 @@ class Rehearsal(Replay):
             parts.append(LOOP)  # the host's later tasks would still see the removed items
         if parts:
             names = [FILE + os.path.relpath(part[len(FILE) :]) if part.startswith(FILE) else part for part in parts]
-            done = (
-                "has finished some of its items"
-                if outcome is None
-                else "was skipped"
-                if was_skipped(step)
-                else "has run"
-            )
+            if outcome is None:
+                done = "has finished some of its items"
+            else:
+                done = "was skipped" if was_skipped(step) else "has run"
             statement = f"'{step.label}' {done}, but has changed since ({some_of(names)})"
             if isinstance(outcome, TaskResult) and outcome.includes and self.cursors[host].ends_in(step.address):
                 statement += "; the host would go on with what it included then"
@@ -288,6 +293,8 @@ class Rehearsal(Replay):
         self._check_start()
         self._check_selections()
         for host, place, task in self._reached_places:
+            # Tasks of the same name differ only by position. Another definition here may be the user's fix, or another
+            # task that has moved up. It is the fix only if their number is the same, and the old definition has gone.
             old, namesakes = place.fingerprint[DEFINITION], self._fingerprints.namesakes(task)
             before = place.namesakes or [old]  # the log of a killed run has only the task itself
             if self._fingerprints.definition(task) != old and (
@@ -365,6 +372,7 @@ class Rehearsal(Replay):
         return {host for _, hosts in self.plays for host in hosts}
 
     def _lost_places(self) -> Findings:
+        """Return the hosts that the rehearsal has not brought to where they stopped."""
         lost, matched = Findings(), self._matched_hosts()
         for host, cursor in self.cursors.items():
             if (
@@ -382,6 +390,7 @@ class Rehearsal(Replay):
         return lost
 
     def _check_start(self) -> None:
+        """Raise AuthorError unless `--from` names one task, which some host had reached."""
         if self._start_name is None:
             return
         tasks = self.context.loader.tasks.values()

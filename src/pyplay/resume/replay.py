@@ -2,6 +2,10 @@
 
 A host is *live* from then on, and really runs its tasks. A host that had finished never becomes live, unless `--from`
 sends it back. A host that `--limit` leaves out is *held*: it replays its steps, and leaves the run at its place.
+
+The engine starts at the first task, as in any run. `Replay.rounds` takes each task that a host has finished out of what
+is sent to the workers, and `_AnsweringPool` returns its stored result instead. The engine thus rebuilds its variables,
+includes and notifications itself, and none of its state has to be stored.
 """
 
 from __future__ import annotations
@@ -163,8 +167,8 @@ class Replay(ProgressJournal):
             self._keys[task.id] = step_address(task, self.project.loader.plays), include_items(task)
         return self._keys[task.id]
 
-    def _meet_earlier(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
-        """Meet the handlers of the hosts that begin the playbook only now. The others have theirs in the checkpoint."""
+    def _take_earlier_handlers(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
+        """Take the handlers of the hosts that begin the playbook only now. The others have theirs in the checkpoint."""
         unmet: dict[str, dict[str, str]] = {}
         for host, handlers in earlier.items():
             cursor = self._cursor(host)
@@ -172,7 +176,7 @@ class Replay(ProgressJournal):
                 known = cursor.stop.pending if cursor.stop else ()
                 unmet[host] = {key: notifier for key, notifier in handlers.items() if key not in known}
             self._earlier[host] = unmet.get(host, {})
-        super()._meet_earlier(unmet)
+        super()._take_earlier_handlers(unmet)
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
         """Ask only if the answer is not known."""
@@ -222,20 +226,20 @@ class Replay(ProgressJournal):
         key = self._key(task)
         self._rewind_at(key, hosts)
 
-        def claim(host: str) -> tuple[bool, ...]:
+        def priority(host: str) -> tuple[bool, ...]:
             cursor = self._cursor(host)
             return cursor.has_step(key), not self.is_held(host), key in cursor.places, cursor.may_run(key)
 
-        chosen = max(hosts, key=claim)
+        chosen = max(hosts, key=priority)
         super().run_once_host(task, [host for host in hosts if not self.is_held(host)] or [chosen])
         if self._cursor(chosen).has_step(key):  # as a handler, it has answered what was notified before the stop
             live = filter(self._is_live, hosts)
             self.pending.mark_run_once_done(
                 task, [host for host in live if handler_key(task) in self._pending_of(host)]
             )
-        for host in hosts if self._cursor(chosen).has_step(key) else ():
-            if not self._cursor(host).has_step(key):
-                self._cursor(host).places.pop(key, None)  # another host has run it while this one was held
+            for host in hosts:
+                if not self._cursor(host).has_step(key):
+                    self._cursor(host).places.pop(key, None)  # another host has run it while this one was held
         return chosen
 
     def include_order(self, task: Task, hosts: Sequence[str]) -> Sequence[str]:
@@ -249,7 +253,8 @@ class Replay(ProgressJournal):
             self._rewind_at(key, work.hosts)
             hosts = [host for host in work.hosts if not self._answer(host, key, task)]
             places = {host: place for host in hosts if (place := self._cursor(host).places.pop(key, None))}
-            live += self._run(iterator, task, replace(work, hosts=tuple(hosts)), places) if hosts else ()
+            if hosts:
+                live += self._run(iterator, task, replace(work, hosts=tuple(hosts)), places)
             if evaluating := tuple(host for host in work.hosts if (host, task.id) in self._pool.revisers):
                 live.append(replace(work, hosts=evaluating))
         self.log.flush()
@@ -296,14 +301,14 @@ class Replay(ProgressJournal):
         if loop is not None and [*loop.digests] == [*digests]:
             return old
         if new.failed:
-            self._judge(old.host, task, None)
+            self._check_revision(old.host, task, None)
             return old
         self._revised.add((old.host, task.id))
         revision = cursor.revise(index, old, new, digests)
-        self._judge(old.host, task, revision)
+        self._check_revision(old.host, task, revision)
         return revision.result
 
-    def _judge(self, host: str, task: Task, revision: Revision | None) -> None:
+    def _check_revision(self, host: str, task: Task, revision: Revision | None) -> None:
         """Raise AuthorError unless the host may go on in a looped include. None means that its list is unknown."""
         if (revision is None or revision.is_unclear) and not self._is_confirmed(host, task):
             message = f"the list of this loop has changed on {host}, and it is unclear which items are finished"
@@ -368,7 +373,11 @@ class Replay(ProgressJournal):
                     iterator.notify((host,), tuple(self._handlers_of(host, task, names)))
 
     def _rewind_at(self, key: StepKey, hosts: Iterable[str]) -> None:
-        for host in hosts if key[0] == self.start else ():
+        """If `key` is the task of `--from`, have `hosts` forget their remaining steps and run from here."""
+        address, _ = key
+        if address != self.start:
+            return
+        for host in hosts:
             if not (self._is_live(host) or self.is_held(host)):
                 self._cursor(host).rewind()
                 self._go_live(host)

@@ -2,6 +2,9 @@
 
 A *route* maps `connection`, `address`, `port`, `user` and `jump host` to their values. It is what the tasks of a play
 use unless they set these themselves.
+
+If web1 has got another address since the run stopped, it may be a new machine on which the finished tasks never ran. So
+a checkpoint has the routes, and `resume` asks if one has changed.
 """
 
 from __future__ import annotations

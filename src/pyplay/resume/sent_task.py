@@ -1,4 +1,8 @@
-"""An entry of the journal."""
+"""An entry of the `journal`: one task on one host, from when it is sent until its result comes.
+
+If the run stops, `places` decides from these entries where the host goes on. A run has one for each task and host, so
+they have slots, and drop what a resumed run would not read.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The runs that can be resumed: find the one that the user means, and describe them all."""
+"""The runs that can be resumed: find the one that the user means, and describe them all.
+
+A bare `pyplay resume` means the last run that did not finish. If that has no checkpoint, as after an apply, taking an
+older one would run tasks that the user does not expect. So the history is consulted too, and the error says why.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""After a run has stopped: work out where each host is, save a checkpoint, and tell the user how to go on."""
+"""After a run has stopped: work out where each host is, save a checkpoint, and tell the user how to go on.
+
+The journal has only what is cheap to keep. What `resume` needs to notice later edits is computed here, once it is known
+to be needed: the fingerprints of the tasks, the hosts' addresses and the environment.
+
+A resumed run may stop again. Its checkpoint then combines the steps that it has replayed with those that it has run.
+"""
 
 from __future__ import annotations
 
@@ -41,8 +47,8 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
     for host, task in journal.abandon_running():
         if console.history is not None:
             console.history().unanswered(host, task.id, task.label)
-    project, maker = journal.project, _Maker(journal)
-    stops = maker.stops()
+    project, builder = journal.project, _CheckpointBuilder(journal)
+    stops = builder.stops()
     if has_succeeded:
         held = journal.held_hosts()
         stops = {host: stop for host, stop in stops.items() if host in held}
@@ -53,16 +59,16 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
     if project.caller.core_form or not stops or not (journal.entries or isinstance(journal, Replay)):
         return
     try:
-        save(project, maker.checkpoint(stops))
+        save(project, builder.checkpoint(stops))
         journal.log.withdraw(is_replaced=True)
         # Only a terminal gets the id, so that equal runs write equal text to pipes.
         command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
-        advice = [f"To go on from there: {command}", *maker.old_values(command)]
+        advice = [f"To go on from there: {command}", *builder.old_values(command)]
     except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must keep its own outcome
         advice = [f"This run cannot be resumed, because its checkpoint was not saved: {error}"]
     hosts_by_line: dict[str, list[str]] = {}
     for host, stop in stops.items():
-        handlers = ", ".join(maker.handler_labels.get(key, key) for key in stop.pending)
+        handlers = ", ".join(builder.handler_labels.get(key, key) for key in stop.pending)
         line = stop.description + (f"; pending handlers: {handlers}" if handlers else "")
         hosts_by_line.setdefault(line, []).append(host)
     lines = [f"  {some_of(hosts)}: {line}" for line, hosts in hosts_by_line.items()]
@@ -73,7 +79,7 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
         console.remark("\n".join(["Unfinished hosts:", *lines, *advice]))
 
 
-class _Maker:
+class _CheckpointBuilder:
     """Makes the checkpoint of `journal`."""
 
     def __init__(self, journal: ProgressJournal) -> None:
@@ -147,15 +153,15 @@ class _Maker:
         for entry in unanswered:
             if may_report_change(entry.task):
                 journal.notify_for(host, entry.task)
-        for entry in journal.entries.get(host, [])[-1:] if journal.was_interrupted else ():
-            result = entry.outcome or (False, False, ())
-            changed, _, notify = (
-                (result.changed and not result.failed, False, result.notify)
-                if isinstance(result, TaskResult)
-                else result
-            )
-            if changed and notify:
-                journal.notify_for(host, entry.task, notify)
+        if not (journal.was_interrupted and journal.entries.get(host)):
+            return
+        last = journal.entries[host][-1]
+        if isinstance(last.outcome, TaskResult):
+            changed, notify = last.outcome.changed and not last.outcome.failed, last.outcome.notify
+        else:
+            changed, _, notify = last.outcome or (False, False, ())
+        if changed and notify:
+            journal.notify_for(host, last.task, notify)
 
     def old_values(self, command: str) -> list[str]:
         """Return advice for each check, such as an `assert`, that has failed on what the earlier run had registered."""

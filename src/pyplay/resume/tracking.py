@@ -1,4 +1,8 @@
-"""Keep a journal around a plain run, and leave a checkpoint if the run stops."""
+"""Keep a journal around a plain run, and leave a checkpoint if the run stops.
+
+This is where a run enters the package: `flows.plain_run` wraps the engine in `tracked`. The checkpoint is saved in a
+`finally`, so that Ctrl-C and errors in the playbook leave one, as a failed task does.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Find the hosts that a run or an apply has not brought to its end, whether or not they have failed."""
+"""Find the hosts that a run or an apply has not brought to its end, whether or not they have failed.
+
+If web1 fails under `serial: 1`, the run ends, and web2 has neither failed nor run. `resume` and `status` must know of
+it all the same. So the hosts of the batches and plays that never began count, too.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def unfinished_hosts(progress: Progress, context: RunContext) -> dict[str, str]:
     """Return the unfinished hosts, each with what it would have done next. That is empty if the host has failed."""
     batch, hosts = progress.batch, dict[str, str]()
     all_plays = [play for _, plays in progress.playbooks for play in plays]
+    # From the last play to the present task, so that what comes next for a host overwrites what comes later.
     for play in reversed(all_plays[len(progress.plays) :]):
         with suppress(AuthorError):  # the pattern cannot be evaluated yet
             matched = PlayRun(context, play).hosts(Renderer(context.variables, play), warn_of_unknown=False)

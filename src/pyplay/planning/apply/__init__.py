@@ -7,5 +7,5 @@ An apply runs the playbooks again, from the inputs that the plan saved, and comp
 3. at each module call, its arguments and the state of its resources (`applied_item`).
 
 Each check comes before the change that it guards, and a difference stops the host. What the plan could not know runs as
-in a plain run, and the summary names it (`surprises`, `unplanned`).
+in a plain run, and the summary names it (`unshown_changes`, `unplanned`).
 """

@@ -5,7 +5,8 @@ call. The host compares the plan with its current state before it changes anythi
 which stops the host. A step that only reads is repeated, and `applied_task` follows up on a result that differs from
 the plan.
 
-A step that is not settled is checked less strictly.
+A step is not *settled* if an earlier task may affect what the plan saw for it. Its state before the change may then
+differ, so only the known values of its outcome must match.
 """
 
 from __future__ import annotations
@@ -199,6 +200,7 @@ class AppliedItem:
         return dict(reread.stored)
 
     async def _mark_renewed(self, proceed: RunAction, call: ActionCall) -> Result:
+        """Run the action. If it replaces its resource, it counts as changed whatever the module says."""
         answer = await proceed(call)
         is_renewed = self._rules is not None and self._rules.is_renewed
         return {**answer, "changed": True} if is_renewed and not answer.get("failed") else answer
@@ -211,11 +213,13 @@ class AppliedItem:
             return await proceed(call)
         if step.replacement or step.lifecycle:
             step = await self._remove_replaced(step)
+        # A read is repeated, and `_compare_result` looks at what it finds now.
         if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
             self._reference = step
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)
         if step.answer is not None:
+            # The plan has seen this task fail, and the user has approved what follows from that.
             answer = to_stored(step.answer)  # a copy
             await self._verify_failure(call, step, answer.pop(LACKS, None))
             return answer
@@ -415,9 +419,8 @@ class AppliedItem:
         is_settled = self._settled and self._planned_step is not None and self._planned_step.settled
         pairs = ((each.id, inventory_of(each, self._apply_options.planned_at)) for each in planned.resources)
         inventories = {key: inventory for key, inventory in pairs if inventory and is_settled}
-        if inventories and any(
-            map(may_write_anywhere, self._earlier_steps())
-        ):  # the first check has compared the files
+        # Such a step may have edited the files. The first check has compared them before it ran.
+        if inventories and any(map(may_write_anywhere, self._earlier_steps())):
             return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
         return inventories
 
@@ -441,9 +444,9 @@ class AppliedItem:
         has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
         if step and has_diff and shows_diffs and not self._checks.hides_values():
             lines += edited_lines(step.diffs, finding.result.get("diff"), self._item.base.environment.secrets.mask)
-        return lines + (
-            self._checks.causes() if not self._settled or has_same_state(planned, finding.resources) else []
-        )
+        if not self._settled or has_same_state(planned, finding.resources):
+            lines += self._checks.causes()
+        return lines
 
 
 def _only_writes_content(planned: Call) -> bool:

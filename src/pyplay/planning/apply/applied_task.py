@@ -1,9 +1,12 @@
-"""One task of an apply on one host, in three stages.
+"""Run one task of an apply on one host, and stop the host if the task would not do what the plan showed.
+
+An apply repeats the tasks that only read, such as `stat`, and they may find something else now. That is harmless unless
+it changes what a later task does. So there are three stages:
 
 1. If a read has changed since the plan, `deviations` checks that the task still does what the plan showed.
 2. `applied_item` runs each item, and checks it against its planned step.
-3. If the task's own result differs from the plan's, the variables that it sets get versions, so that the first stage
-   can check the tasks that use them.
+3. If the task's own result differs from the plan's, its variables keep both values, as *versions*. The first stage of
+   later tasks compares those.
 
 A task that the plan could not predict is *exempt* from the checks (see `unplanned`).
 """
@@ -89,7 +92,9 @@ class AppliedTask(TaskHooks):
         loop, run = await proceed(), self._run
         if self._deviations is None:
             return loop
-        items: list[Variables] = list(loop.variables()) if loop else [] if has_loop(run.task) else [{}]
+        items: list[Variables] = list(loop.variables()) if loop else []
+        if not loop and not has_loop(run.task):
+            items = [{}]  # the task itself is its only item
         if not (lines := await run.context.evaluator.run(self._deviation_lines, items)):
             return loop
         private, action = run.is_private_without_items(), run.task.resolved_action

@@ -2,6 +2,9 @@
 
 An apply is an ordinary run with `Applier` as its observer. Afterwards, `applying` reads the applier to print the
 summary and to decide which replaced resources may be removed.
+
+The applier also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
+the conditions of `meta` tasks. And it knows whether anything may have changed, which uses up a saved plan.
 """
 
 from __future__ import annotations
@@ -15,13 +18,13 @@ from pyplay.engine.context import Observer
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.first_check import FirstCheck
 from pyplay.planning.apply.rereads import ReadTrail, explanation, flipped, source_of
-from pyplay.planning.apply.surprises import unshown_changes
 from pyplay.planning.apply.unplanned import UnplannedTasks
+from pyplay.planning.apply.unshown_changes import unshown_changes
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Verdict
 from pyplay.planning.record.attachments import steps_of
-from pyplay.planning.record.trigger_history import History
+from pyplay.planning.record.trigger_history import TriggerHistory
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
 from pyplay.playbook.action_table import traits_of
@@ -56,7 +59,7 @@ class ReplacementProgress:
     """
 
     def __init__(self) -> None:
-        self.history = History()
+        self.history = TriggerHistory()
         self.started: dict[tuple[str, str, int], Replacement] = {}
         self.failed_hosts: set[str] = set()
 
@@ -74,7 +77,7 @@ class ReplacementProgress:
 class Applier(Observer):
     """Observes the apply of `plan`.
 
-    `contradicted` maps each host that no longer matched the plan to the result that stopped it. `surprises` holds, by
+    `contradicted` maps each host that no longer matched the plan to the result that stopped it. `unshown` holds, by
     host, a line for each change that the plan did not show. `store` holds the run's variables, and `answers` what its
     `vars_prompt` got, by the play's address and the variable.
     """
@@ -82,7 +85,7 @@ class Applier(Observer):
     def __init__(self, plan: Plan, store: Store, *, no_refresh: bool = False) -> None:
         self.plan, self._store = plan, store
         self._has_acted = False
-        self.surprises: defaultdict[str, list[str]] = defaultdict(list)
+        self.unshown: defaultdict[str, list[str]] = defaultdict(list)
         self.answers: dict[tuple[str, str], object] = {}
         self._first_check = FirstCheck(plan, no_refresh=no_refresh)
         self._approvals = Approvals(plan)
@@ -185,7 +188,7 @@ class Applier(Observer):
             self.contradicted[result.host] = result
         if self.replacing is not None:
             self.replacing.result_received(task, result)
-        self._note_surprises(task, result)
+        self._note_unshown_changes(task, result)
         has_failed_trigger = any(_is_failed_trigger(task, step) for step in steps_of(result))
         for step in steps_of(result):
             # The old resource is removed later, if at all, so count only the change to the new resource.
@@ -208,7 +211,7 @@ class Applier(Observer):
                 ran = ran or _is_failed_trigger(task, step) or any(each.changes for each in step.resources)
             self._done[result.host][stable_address(step.address)] += ran
 
-    def _note_surprises(self, task: Task, result: TaskResult) -> None:
+    def _note_unshown_changes(self, task: Task, result: TaskResult) -> None:
         steps = steps_of(result)
         if result.check_mode or any(step.open_ended for step in steps):  # `unplanned` names the latter
             return
@@ -216,7 +219,7 @@ class Applier(Observer):
             if _has_acted(task, result, step) or any(each.changes for each in step.resources):
                 planned = self._approvals.own_steps(result.host, step.address, step.item)
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
-                self.surprises[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
+                self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 
     def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
         """Whether another host has already reported this change in the same task.
@@ -307,6 +310,7 @@ def _only_reads(task: Task) -> bool:
 
 
 def _may_have_acted(task: Task, result: TaskResult) -> bool:
+    """Whether `task` may have changed its host. A failure, or a `changed_when`, may hide a change."""
     if not result.in_doubt and all(step.inert for step in steps_of(result)):
         return False
     if result.halts:

@@ -1,7 +1,11 @@
-"""The mode in which workers apply a plan.
+"""The mode in which workers apply a plan: for each task that a worker is sent, it chooses how the task is checked.
 
-`applied_task` stops a task that a changed read leads away from the plan, and `applied_item` checks each of its items
-against the planned step. Before that, `comparing` compares a whole host with what the plan saw.
+- An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
+- A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw (`comparing`).
+- An `OpenEndedRound` says that the host has tasks which the plan could not predict, so this one may be exempt from the
+  checks (`unplanned`).
+
+A *round* is the controller's message that gives one task to some hosts. `begin` gets it before `task_run` is called.
 """
 
 from __future__ import annotations

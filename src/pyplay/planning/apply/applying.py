@@ -2,6 +2,8 @@
 
 Handlers that were notified but did not run are *pending*. The ledger keeps them for the next apply. A host is
 *contradicted* if its state no longer matches the plan.
+
+Removals come last, and only after tasks that have succeeded, so that a failed apply leaves the old resources in place.
 """
 
 from __future__ import annotations
@@ -116,7 +118,7 @@ def apply_plan(
         if recording is not None:
             if any(plan.replacements):
                 remover = Remover(project, console, recording.ledger)
-                code = _retire(remover, applier, recording.stack, recording.run, code=code)
+                code = _remove_old_resources(remover, applier, recording.stack, recording.run, code=code)
             unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
             code = prune(
                 project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
@@ -149,7 +151,7 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
                 yield f"Not applied on {host}: {_format_task_names(steps)}"
     for host, names in applier.unplanned.changes.items():
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
-    yield from _surprise_lines(applier)
+    yield from _unshown_lines(applier)
     counts = {verb: sum(applier.changes[change] for change in changes) for verb, changes in _CHANGES_BY_VERB.items()}
     replaced = sum(count for host, count in applier.successors.items() if not applier.keeps_old_resources(host, code))
     counts |= {"created": max(0, counts["created"] - replaced), "replaced": counts["replaced"] + replaced}
@@ -158,10 +160,10 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     yield f"Applied{'' if is_complete else ' apart from that'}: {with_actions(changes, applier.actions)}{failed}."
 
 
-def _surprise_lines(applier: Applier) -> Iterator[str]:
+def _unshown_lines(applier: Applier) -> Iterator[str]:
     """Yield the changes that the plan did not show. Hosts with the same ones are named together."""
     hosts_by_lines: dict[tuple[str, ...], list[str]] = {}
-    for host, lines in sorted(applier.surprises.items()):
+    for host, lines in sorted(applier.unshown.items()):
         if lines:
             hosts_by_lines.setdefault(tuple(dict.fromkeys(lines)), []).append(host)
     for lines, hosts in hosts_by_lines.items():
@@ -171,12 +173,11 @@ def _surprise_lines(applier: Applier) -> Iterator[str]:
 
 def _format_task_names(steps: Sequence[Step]) -> str:
     names = list(dict.fromkeys(step.title or step.name for step in steps))
-    return ", ".join(names[:_MAX_NAMED_TASKS]) + (
-        f" and {pluralize(len(names) - _MAX_NAMED_TASKS, 'more task')}" if names[_MAX_NAMED_TASKS:] else ""
-    )
+    shown, others = ", ".join(names[:_MAX_NAMED_TASKS]), names[_MAX_NAMED_TASKS:]
+    return f"{shown} and {pluralize(len(others), 'more task')}" if others else shown
 
 
-def _retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
+def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
     """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
 
     `run` is the apply's name in the ledger, and `code` is the exit code of its tasks. If any task failed on a host,

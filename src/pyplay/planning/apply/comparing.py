@@ -1,5 +1,8 @@
 """Compare the resources that the plan saw for one host with their present state. Nothing is changed.
 
+This is the worker's half of `first_check`. If somebody has edited the file of the tenth task since the plan, the host
+stops before the first task instead of half-way.
+
 The resources are read by name, with one call for each way of logging in. A resource that cannot be read by name, such
 as a git checkout, is probed again with its planned call. Whatever cannot be probed yet is left to its task's own check.
 """
@@ -110,6 +113,7 @@ class ComparisonRun:
             machine = each.step.scope or self._host
             if machine in self._work.machines and (machine, each.resource.id) not in self._work.left_out:
                 task = self._task_of(each.step)
+                # Working out a connection is slow. Tasks without variables of their own share that of their role.
                 own = task.vars or task.block_vars or task.delegate_to
                 variables = str(task.id) if own else f"{task.play_id} {task.role and task.role.id}"
                 by_step[machine, variables, dumps(each.step.route)].append(each)
@@ -137,6 +141,7 @@ class ComparisonRun:
         return self._task
 
     def _remote_of(self, step: Step, environment: Sequence[Any] = ()) -> TaskRemote:
+        """Return a check-mode connection to the machine of `step`, as the user that its task has."""
         task, machine = self._task_of(step), step.scope or self._host
         target = self._host if machine == CONTROLLER and task.delegate_to is None else machine
         # Not every plan file has routes. What the login user cannot read is then left out.
@@ -150,6 +155,7 @@ class ComparisonRun:
         return not planned or (planned.get("binding") != MIXED and is_reached(planned, machine_identity))
 
     async def _compare(self, remote: TaskRemote, observations: Sequence[Observation]) -> None:
+        """Note how the `observations`, which `remote` can all reach, differ from what is there now."""
         found, machine_identity = await self._read_by_name(
             remote, [each for each in observations if not each.resource.endpoint]
         )
@@ -160,10 +166,8 @@ class ComparisonRun:
         strict = self._terms.strict
         for each in observations:
             key = each.resource.id
-            if each.step.probes and each.call.binding != machine_identity.get(
-                "binding"
-            ):  # a task has yet to set the address
-                continue
+            if each.step.probes and each.call.binding != machine_identity.get("binding"):
+                continue  # the plan has probed another machine: a task has yet to set the address
             if key in found and not each.resource.endpoint:
                 differences = each.differences_from(found[key], strict=strict)
             elif each.resource.change is Change.READ or each.call.failed or not each.step.route:

@@ -1,7 +1,10 @@
-"""Hold a network device to the commands that its plan has shown.
+"""Make sure that an apply sends a network device only the commands that its plan has shown.
+
+A device's module works out its commands from the running configuration. If somebody has edited that since the plan, the
+same task may send other commands, such as an extra `no vlan 20`.
 
 There are two checks. Before a module runs, it is probed again, so that a task with other commands stops before its
-first one. While it runs, the session's gate lets only those commands through, since the device may change even then.
+first one. While it runs, the session's *gate* lets only those commands through, since the device may change even then.
 """
 
 from __future__ import annotations
@@ -184,6 +187,7 @@ def _is_part(commands: Sequence[str], planned: Sequence[str], *, in_any_order: b
     remaining = _with_sections(planned)
     if in_any_order:
         return Counter(_with_sections(commands)) <= Counter(remaining)
+    # `in` consumes the iterator, so the commands must come in the planned order.
     return all(command in remaining for command in _with_sections(commands))
 
 
@@ -207,4 +211,5 @@ def _masker(step: Step, request: RemoteRequest) -> Callable[[str], str]:
 
 def _listed(commands: Sequence[str], start: int = 0) -> str:
     end = start + _MAX_SHOWN
-    return "; ".join([*["…"] * bool(start), *commands[start:end], *["…"] * bool(commands[end:])]) or "none"
+    before, after = ["…"] if start else [], ["…"] if commands[end:] else []
+    return "; ".join([*before, *commands[start:end], *after]) or "none"

@@ -1,7 +1,13 @@
 """Before a host's first task in an apply, have it compared with what the plan saw. A difference stops it untouched.
 
-The apply's own work must not count as a difference. So a later batch leaves out what the apply has already dealt with.
-To make up for that, its resources are also compared earlier: before the first batch that may change their machine.
+Each task checks its own resources, too, but by then the host would be half changed. This module runs in the controller
+and decides what is compared when. Workers make the comparison in `comparing`.
+
+The apply's own work must not count as a difference. Say that web1 and web2 run one after the other under `serial`, and
+both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To make up for
+that, web2's resources on the load balancer are also compared earlier, before web1 begins.
+
+One machine may have several inventory names. They all have the same *place*.
 """
 
 from __future__ import annotations
@@ -67,6 +73,7 @@ class FirstCheck:
             self._place(step.scope or host) for host in own for step in self._plan.hosts[host].steps if step.is_work
         } - self._exposed
         self._exposed |= exposed
+        # Later hosts are compared now on the machines that this batch is about to change.
         early = {
             host: {machine for machine in machines if self._place(machine) in exposed}
             for host, machines in (self._waiting.items() if exposed else ())
@@ -85,6 +92,7 @@ class FirstCheck:
             iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))
 
     def _take(self, host: str, comparison: Comparison, new_hosts: Iterable[str]) -> None:
+        """Note the mismatches of `host`. One in a delegated `run_once` task stops the other hosts of its play, too."""
         if comparison.unprobed:  # a later play may bring the password or the address
             self._waiting.setdefault(host, set()).update(comparison.unprobed)
         for lines, shared_task in comparison.mismatches:
@@ -95,6 +103,7 @@ class FirstCheck:
             self._found[host][lines] = None
 
     def _request(self, task: Task, host: str, machines: Iterable[str], position: int) -> ComparisonRound:
+        """Return the round that compares `host` on `machines`, without what the apply may have changed by now."""
         effects = {machine: self._effects.get(self._place(machine)) for machine in machines}
         intact = {machine for machine, done in effects.items() if not (done and done.task_with_mark(OPAQUE))}
         left_out: set[tuple[str, ResourceId]] = set()
@@ -124,7 +133,9 @@ class FirstCheck:
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """Note what `task` has done, as far as that concerns the hosts that are still to be compared."""
-        for step in steps_of(result) if self._waiting else ():
+        if not self._waiting:
+            return
+        for step in steps_of(result):
             place = self._place(step.scope or result.host)
             managed = [resource for resource in step.resources if resource.change is not Change.READ]
             changed = tuple(resource for resource in managed if resource.changes)

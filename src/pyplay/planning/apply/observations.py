@@ -1,6 +1,8 @@
 """What a plan saw on the hosts, and how that differs from their present state.
 
-An apply compares the two before a host's first task. A *machine* is the host itself, a delegate or the controller.
+Each probe of a plan reports the state in which it found its resources, such as a file's mode and digest. That is an
+*observation*. The user has approved changes to that state, so an apply reads the resources again before a host's first
+task (`comparing`). This module says which observations count, and puts their differences into words.
 """
 
 from __future__ import annotations
@@ -49,7 +51,9 @@ class Observation(NamedTuple):
         if old is None or new is None:
             lines = [] if old is new else ["it has been created since the plan" if old is None else "it is gone"]
         else:
-            lines = state_differences(old, new) or ["it has changed since the plan"] * (exact and old != new)
+            lines = state_differences(old, new)
+            if not lines and exact and old != new:
+                lines = ["it has changed since the plan"]
         return [f"{self.resource.id.kind} {self.resource.id.identity}: {line}" for line in lines]
 
     def differences_from(self, found: Resource, *, strict: bool) -> list[str]:
@@ -67,6 +71,7 @@ def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation
 
 
 def _is_comparable(step: Step, resource: Resource) -> bool:
+    """Whether `resource` must be as the plan saw it. Of reads, only a `creates` or `removes` without wildcards must."""
     if resource.change is Change.READ:
         return (resource.before or {}).keys() == {_EXISTS} and glob.escape(resource.id.identity) == resource.id.identity
     return not is_forced(step, resource)

@@ -1,4 +1,8 @@
-"""Follow an apply for those who come after it: its pending handlers, and which hosts it has finished."""
+"""Record what an apply leaves undone: its pending handlers, and the hosts that it has not finished.
+
+A handler is *pending* if it was notified but has not run. The next apply runs it, and `pyplay status` shows both. A
+plain run keeps the same records in `resume.journal`. An apply cannot be resumed, so it needs only this part.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +83,7 @@ class ApplyProgress(PendingNotifications):
         self.add_keys(host, labels, address)
 
     def _store(self, pending: ByHost) -> None:
+        """Save the pending handlers, and log each one that was added or cleared."""
         files = self._files[self._playbook]
         if self._save_in_ledger is None:
             files.save({host: {k: v for k, v in own.items() if k in files.labels} for host, own in pending.items()})

@@ -1,7 +1,11 @@
 """Compare what a task reads during an apply with what it read in the plan, and put the differences into words.
 
-A value is *volatile* if it differs at every read, like the clock. It is *pinned*: arguments see its planned value.
-A read that differs gives the variables that it sets three versions, which `deviations` explains.
+An apply gathers facts and runs `stat` again, because a plan does not freeze the host. If a result differs, its
+variables keep both values, and `deviations` checks whether that changes a later task. If so, the user is told which
+read was the cause: `read by 'Look': found.stat.exists was false in the plan, but is now true`.
+
+Some values are *volatile*: they differ at every read, like `ansible_date_time`. A file that contains one could never
+match its plan. So they are *pinned*: arguments see the planned value, and only conditions see the fresh one.
 """
 
 from __future__ import annotations

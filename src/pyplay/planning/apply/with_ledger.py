@@ -1,6 +1,10 @@
-"""The ledger's part in an apply: take locks, and reject a stale plan.
+"""The ledger's part in an apply: take locks, reject a stale plan, and let a saved plan be applied only once.
 
-A plan is *stale* if the ledger has changed since the plan was made.
+A plan is *stale* if another run has since recorded a resource that it changes, or wanted one that it removes. That is
+checked after the hosts are locked, so no other apply can come between the check and the changes.
+
+A second apply of one plan would repeat its commands. So the plan is marked as applied before the first task, and the
+mark is taken back only if nothing can have changed.
 """
 
 from __future__ import annotations
@@ -123,5 +127,7 @@ def _refuse_stale(reasons: Iterable[str], consequence: str) -> None:
     if listed := list(reasons):
         more = f", and {len(listed) - 1} more" if len(listed) > 1 else ""
         message = printable(f"the plan is stale, so {consequence}: {listed[0]}{more}")
-        hint = "make a new plan" + ("; checkouts share a ledger through `ledger_url`" * ("another ledger" in listed[0]))
+        hint = "make a new plan"
+        if "another ledger" in listed[0]:
+            hint += "; checkouts share a ledger through `ledger_url`"
         raise StaleError.of("stale-plan", message, help=hint)

@@ -1,6 +1,10 @@
 """The container of a plan file: a zip with a signed manifest and encrypted entries.
 
-DecryptionError means that the data was tampered with.
+A plan holds secrets, decides what runs on hosts, and often travels between CI jobs. So nobody without the key may read
+or alter it. The manifest lists the digest of each entry, and the signature covers the manifest. It is not encrypted, so
+that a wrong key or a newer format gets an error of its own.
+
+Within this module, DecryptionError stands for any tampering.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Combine the options of a saved plan or a stopped run with those of the command that goes on with it."""
+"""Combine the options of a saved plan or a stopped run with those of the command that goes on with it.
+
+`pyplay apply site.plan` runs with the inventory, tags and variables that were reviewed. But it may run on another
+machine, where the passwords and keys are elsewhere. So its own options for those replace the saved ones.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Save a proposal as a plan file, and read it back."""
+"""Save a *proposal*, which is a plan with its options and the files that it has read, and read it back.
+
+The file has two entries. `document` is the plan as it is displayed, with secrets masked, and is all that `pyplay show`
+decodes. `plan` has what an apply needs. Passwords for hosts and vaults are left out, and the apply must be given them
+again. `archive` encrypts and signs both.
+"""
 
 from __future__ import annotations
 

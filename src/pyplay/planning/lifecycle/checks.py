@@ -1,6 +1,9 @@
 """Evaluate the lifecycle rules `precondition` and `postcondition`.
 
 The message of a failure shows the condition, the values of the variables in it, and the user's `error_message`.
+
+For example: "The precondition `port > 0` failed: port is 0. Choose a port." In a plan, a condition may be unknown. That
+is no failure, since the apply evaluates it again.
 """
 
 from __future__ import annotations

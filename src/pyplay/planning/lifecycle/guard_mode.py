@@ -1,5 +1,8 @@
 """The mode of a plain run beside a ledger: it records nothing, but `prevent_destroy` holds.
 
+A database that an apply has protected must not fall to `state: absent` just because somebody runs the playbook without
+a plan. So each module call that may remove something is first shown to `ledger_guard`.
+
 The ledger, and the code that reads it, are loaded only when a call may remove something.
 """
 

@@ -1,4 +1,9 @@
-"""`ignore_changes`: options that apply when a resource is created, but never cause an update."""
+"""`ignore_changes`: options that apply when a resource is created, but never cause an update.
+
+With `ignore_changes: [content]`, a `copy` writes a first version of a file, and then leaves the edits of others alone.
+Modules know nothing of the rule, so `lifecycle.item` first tries the call in check mode. If only ignored options differ
+(`covers`), the call is skipped. Otherwise it is rewritten to change only the rest (`call_without`).
+"""
 
 from __future__ import annotations
 
@@ -116,7 +121,9 @@ def call_without(
 def as_applied(ignored: Sequence[str], args: ModuleOptions, applied: Mapping[str, Any] | None) -> dict[str, Any]:
     """Return the `args` to record for a skipped call: ignored options keep their last applied values."""
     new_args = copy.deepcopy(dict(args))
-    for entry in ignored if applied is not None else ():
+    if applied is None:
+        return new_args
+    for entry in ignored:
         _restore(new_args, applied, option_path(entry) or (entry,))
     return new_args
 

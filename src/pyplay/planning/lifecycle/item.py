@@ -1,7 +1,14 @@
-"""The lifecycle rules of one task or loop item, as middleware.
+"""Carry out the `lifecycle` keyword for one task or loop item, in these steps.
 
-`ItemRules.around` wraps the parts that the item has anyway: those of a plain recording, a plan or an apply. What plans
-and applies add to the rules is in `predict.planned_lifecycle` and `apply.applied_item`.
+1. Check its preconditions.
+2. If it has `ignore_changes` or `action_trigger`, try its module call in check mode to learn what it would change.
+3. Run the `before_*` actions of that change, and then the call, without the ignored options.
+4. Check its postconditions, and run its `after_*` actions.
+
+If the item fails after it has created its resource, that is marked as *tainted*, and the next apply replaces it.
+
+The rules must work alike in plain runs, plans and applies. So they are middleware, which `ItemRules.around` puts around
+whatever the item does anyway. What plans and applies add is in `predict.planned_lifecycle` and `apply.applied_item`.
 """
 
 from __future__ import annotations
@@ -143,7 +150,7 @@ class ItemRules:
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
-            self._recorder.tainted = self._has_created()
+            self._recorder.tainted = self._has_created()  # this stays if the check raises
             await self._check("postcondition", self_vars)
             self._recorder.tainted = False
         await self._trigger("after", self_vars)
@@ -298,9 +305,13 @@ class ItemRules:
         """Run the actions that the item's events trigger. `moment` is "before" or "after"."""
         item = self._item
         happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
-        for trigger in self._rules.action_trigger if happening else ():
+        if not happening:
+            return
+        for trigger in self._rules.action_trigger:
             fires = triggers.fires(self._item.templar(), trigger, happening)
-            for action in () if fires is False else trigger.actions:
+            if fires is False:  # in a plan it may be unknown
+                continue
+            for action in trigger.actions:
                 variables = {**item.loop_state.overlay, **item.item_vars, **self_vars, triggers.FIRES: fires}
                 action_result = await triggers.run_action(self._task_run, self._recorder, trigger, action, variables)
                 self._take_action(action_result, moment, action.label)

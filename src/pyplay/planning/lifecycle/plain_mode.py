@@ -1,4 +1,8 @@
-"""The mode of a run without a plan or a ledger. The code for lifecycle rules is imported only if a task has some."""
+"""The mode in which workers run tasks when there is neither a plan nor a ledger.
+
+A task may still have a `lifecycle` keyword, such as a precondition. That needs the code that records module calls,
+which is slow to import. So only such a task is handed to `record_mode`, and all others run directly.
+"""
 
 from __future__ import annotations
 

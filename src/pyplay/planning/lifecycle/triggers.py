@@ -1,4 +1,9 @@
-"""Run the actions of `action_trigger`: tasks that run before or after a resource is created, updated or removed."""
+"""Run the actions of `action_trigger`: tasks that run before or after a resource is created, updated or removed.
+
+Unlike a handler, an action runs at once, inside its task's loop item, and can run before the change. So the worker runs
+it, and the engine never sees it as a task. The actions for a later prune or destroy are rendered in advance and stored
+in the ledger, because their task may be deleted by then.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +17,7 @@ from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.conditions import any_of
 from pyplay.planning.record.recording import check_unprotected
-from pyplay.planning.record.routes import dialled, route_of
+from pyplay.planning.record.routes import anchor_of, route_of
 from pyplay.planning.record.secrecy import holds_secret
 from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable
 from pyplay.source.shapes import Result, is_list
@@ -151,6 +156,6 @@ async def _render_action(context: TaskContext, request: RemoteRequest, *, is_loc
         "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
     }
     if not is_beside_resource:
-        action["dialled"] = dialled(connection)
+        action["dialled"] = anchor_of(connection)
     secret = holds_secret(to_stored(action), templar.environment.secrets)
     return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

@@ -1,4 +1,9 @@
-"""Evaluate `replace_triggered_by` during planning: find the tasks that it names, and check whether they change."""
+"""Evaluate `replace_triggered_by` during planning: find the tasks that it names, and check whether they change.
+
+With `replace_triggered_by: [Write config]`, a task's resource is removed and created again whenever that earlier task
+changes something. Each entry becomes a `Watch`, and is looked up among the steps that were planned so far. If the
+change is not certain, neither is the replacement, and the apply decides.
+"""
 
 from __future__ import annotations
 
@@ -17,12 +22,14 @@ from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
     from pyplay.graph.lineage import Lineage
-    from pyplay.planning.record.rule_records import Records
+    from pyplay.planning.record.rule_records import RuleRecords
     from pyplay.playbook.model import Play, Task
     from pyplay.templating.templar import Templar
 
 
-def triggered_replacement(templar: Templar, task: Task, play: Play, host: str, records: Records) -> Replacement | None:
+def triggered_replacement(
+    templar: Templar, task: Task, play: Play, host: str, records: RuleRecords
+) -> Replacement | None:
     """Return the replacement that the tasks planned so far trigger, or may trigger. Return None if there is none.
 
     Creating a resource triggers nothing, unless it takes the place of a resource that the ledger records.

@@ -1,4 +1,9 @@
-"""During an apply, find the planned step for each task or loop item that is about to run."""
+"""During an apply, find the planned step for each task or loop item that is about to run.
+
+The apply runs the playbooks again, so it meets tasks, not steps. A step is found by its task's address and its position
+in the loop. That may give several: a handler can run at several flushes, and an include for several items. The caller
+then chooses by the arguments.
+"""
 
 from __future__ import annotations
 

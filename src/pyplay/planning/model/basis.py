@@ -1,7 +1,10 @@
-"""Compare a plan with the ledger.
+"""Compare a plan with the ledger: when it is made, and again before it is applied.
 
-When a plan is made, this module finds the cause of each change, and notes the versions of the ledger entries involved.
-Before an apply, those versions show whether the plan has become stale.
+A probe shows only that a file differs from its task. The ledger knows what was applied last, and so gives the *cause*:
+the playbook has changed, the host has drifted, or both.
+
+The plan also notes the version of each entry that it changes, as part of its `Basis`. If another run has written one of
+them by the time of the apply, the plan is *stale*. This is optimistic locking, so planning needs no lock.
 """
 
 from __future__ import annotations
@@ -73,26 +76,38 @@ def compare_with_ledger(
     versions: dict[str, Versions] = {}
     causes: Causes = defaultdict(dict)
     changing_hosts = {name for name, host in plan.hosts.items() if Verdict.CHANGE in map(_verdict, host.steps)}
-    for scope, hosts in hosts_by_scope(plan).items() if changing_hosts or not only_causes else ():
+    if only_causes and not changing_hosts:
+        return plan, versions
+    for scope, hosts in hosts_by_scope(plan).items():
         if only_causes and changing_hosts.isdisjoint(hosts):
             continue
         entries, uses = ledger.entries(scope), list(_uses(plan, scope, hosts))
         changing = {key.id: _version(entries, key) for key, *_, resource in uses if resource.changes}
         versions[scope] = Versions(changing, _digest(entries, [key for key, *_ in uses]))
-        digests: dict[int, str] = {}  # of the arguments, by the call's `id()`
-        recorded: dict[Key, tuple[LedgerEntry | None, set[str]]] = {}
-        for key, host, position, call, resource in uses if entries and scope not in replaced else ():
-            if resource.changes:
-                if id(call) not in digests:
-                    digests[id(call)] = ledger.codec.arguments_digest(portable_arguments(call.args), call.secret)
-                entry, arguments = recorded[key] = recorded.get(key) or _with_arguments(entries.get(key))
-                same = digests[id(call)] in arguments
-                if entry is None or not is_put_back(entry, resource.before, entries, ledger.arguments):
-                    cause = cause_of(entry, resource, same_arguments=same)
-                    if may_keep_content(resource):  # its arguments differ by a placeholder, which nobody has wanted
-                        cause = "drift" if cause in ("drift", "both") else ""
-                    causes[host, position][id(resource)] = cause
+        if entries and scope not in replaced:
+            _add_causes(causes, uses, entries, ledger)
     return _with_causes(plan, causes), versions
+
+
+def _add_causes(
+    causes: Causes, uses: list[tuple[Key, str, int, Call, Resource]], entries: Mapping[Key, LedgerEntry], ledger: Ledger
+) -> None:
+    """Add to `causes` why the resources in `uses` change. `entries` are those of their scope."""
+    digests: dict[int, str] = {}  # of the arguments, by the call's `id()`
+    recorded: dict[Key, tuple[LedgerEntry | None, set[str]]] = {}
+    for key, host, position, call, resource in uses:
+        if not resource.changes:
+            continue
+        if id(call) not in digests:
+            digests[id(call)] = ledger.codec.arguments_digest(portable_arguments(call.args), call.secret)
+        if key not in recorded:
+            recorded[key] = _with_arguments(entries.get(key))
+        entry, arguments = recorded[key]
+        if entry is None or not is_put_back(entry, resource.before, entries, ledger.arguments):
+            cause = cause_of(entry, resource, same_arguments=digests[id(call)] in arguments)
+            if may_keep_content(resource):  # its arguments differ by a placeholder, which nobody has wanted
+                cause = "drift" if cause in ("drift", "both") else ""
+            causes[host, position][id(resource)] = cause
 
 
 def _with_arguments(entry: LedgerEntry | None) -> tuple[LedgerEntry | None, set[str]]:

@@ -2,6 +2,9 @@
 
 A plan examines each task with a *probe*, a check-mode call. The probe sees the machine as it is now, without the
 changes of earlier tasks. Workers therefore ask the forecast whether an earlier task affects what the probe saw.
+
+Say that a probe finds no user `app`. If an earlier task creates that user, the plan goes on. If none can, it reports
+the failure that the apply would have.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """A *removal* describes what happens to one recorded resource when tasks stop managing it.
 
-When a task stops managing the resource, its claim *ends*.
+The ledger has a *claim* for each task that manages the resource, and those claims then *end*. Despite the name, the
+resource may also be restored or kept: its `Disposition` says which.
+
+The package `remove` makes and carries out these values. They are defined here because a plan stores and shows them.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""In a *replacement*, a step (a planned task or loop item) creates a resource in place of a recorded one."""
+"""In a *replacement*, a step (a planned task or loop item) creates a resource in place of a recorded one.
+
+If a task with an `id` changes its `dest` from `/srv/v1` to `/srv/v2`, the step's own call only creates the new path.
+Its `Replacement` adds that the old one is removed, and whether before or after. `remove.replacements` decides that.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,10 @@
 """Convert the steps of a plan or run into reports for the ledger.
 
 A *report* pairs a resource with a *claim*, the record of the task that manages it.
+
+One step may give many: `apt: {name: nginx}` reports nginx, and each dependency as an *implied* resource. A claim holds
+all that is needed to check or remove the resource without the playbook: the module, its arguments, and how it
+connected.
 """
 
 from __future__ import annotations
@@ -48,6 +52,7 @@ def reports_of(
         else:
             digest, blob = codec.arguments_digest(args, call.secret), b""
         direct = tuple(item.id for item in managed if not item.implied)
+        # The identity of a line or block is `FILE#SELECTOR`.
         edits = any("#" in item.identity and item.kind != "path" for item in direct)
         receipt = _receipt(host, step, call, codec, len(direct))
         along = sources_of_implied(managed) if len(direct) < len(managed) else ()

@@ -1,6 +1,8 @@
 """A *snapshot* holds everything that a plan read on the controller, so that its apply can see the same inputs.
 
 Each *record* holds the result of one read, such as a file's content or a `stat` result.
+
+This is the data that a plan file stores. The package `planning.snapshot` records and replays it.
 """
 
 from __future__ import annotations

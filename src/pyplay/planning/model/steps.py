@@ -1,4 +1,11 @@
-"""The data of a plan: for each host, the steps that a run would take."""
+"""The data of a plan: for each host, the steps that a run would take.
+
+A `Plan` has a `HostPlan` for each host, which has a `Step` for each task or loop item. A step has its module `Call`s,
+and each call the resources that the host reported, with their state before and after.
+
+`predict` makes the steps, `render` shows them, and `apply` checks the real calls against them. Applies and recorded
+runs describe what they have done as steps, too, so the ledger is written from one kind of data.
+"""
 
 from __future__ import annotations
 

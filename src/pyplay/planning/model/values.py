@@ -1,4 +1,9 @@
-"""Values in the form that a plan stores: plain data, with `Pending` for values that only the apply will know."""
+"""Values in the form that a plan stores: plain data, with `Pending` for values that only the apply will know.
+
+An apply checks a task's arguments against the planned ones. If the plan has `{dest: /etc/motd, content: Pending}`, any
+content agrees with it, but no other `dest`. Both sides go through `to_stored` first, so that a tuple equals a list, and
+a date its text. That loses types on purpose; `codec` is what keeps them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Add the effects of a planned task to the forecasts."""
+"""Note what a planned task will change, so that the tasks after it are predicted with that in mind.
+
+A plan changes nothing, so the probe of a `copy` does not find the directory that the task before it creates. The
+machine's *forecast* holds such effects (see `model.forecast`). If a task's changes are known, they are added as they
+are. Otherwise the worst case is added: for a command, that anything on the machine may have changed.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +43,7 @@ class Effects:
         """Add the predicted effects of `step`. If they are not known, add its worst-case effect."""
         managed = [resource for resource in step.resources if resource.change is not Change.READ]
         changing = tuple(resource for resource in managed if resource.changes or not step.settled)
+        # A read may write, too, as when apt refreshes its package lists.
         refreshed = tuple(
             path for resource in step.resources if resource.change is Change.READ for path in resource.writes
         )
@@ -55,11 +61,13 @@ class Effects:
     def add_possible(self, args: ModuleOptions) -> None:
         """Add the worst-case effect that the task may have when it runs with the arguments `args`."""
         builtin = traits_of(self.task.resolved_action).name
+        # It writes on the controller, not on its host.
         if builtin == "fetch":
             dest = args.get("dest")
             tree = os.path.normpath(os.path.join(self.basedir, dest)) if isinstance(dest, str) else ""  # noqa: PTH118  # plain text
             self.journal.add(CONTROLLER, Effect(task=self.task.label, paths=(tree + "/",)))
             return
         self.journal.add(self.machine, traits.possible_effect(self.task, args))
+        # It may be a cloud module. A host that cannot be reached now may then exist by the time of its play.
         if self.machine == CONTROLLER and not builtin:
             self.mark(CONTROLLER, PROVISIONS)

@@ -115,12 +115,14 @@ class ExpectedItem:
             self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, expected=changing))
 
     def _followed_task(self, cause: str) -> str:
+        """Return the earlier task because of which the step is not certain. The plan's text names it."""
         forecast = self._probe.forecast
         tasks = (cause, forecast.task_with_mark(OPAQUE), self._step.decided_by, forecast.first)
         earlier = (name for name in (*tasks, forecast.task_with_mark(UNSEEN)) if name and name != self._task.label)
         return str.__str__(next(earlier, ""))
 
     def _may_remove(self, step: Step) -> bool:
+        """Whether the step may remove something. Such a step is listed even if it is expected to do nothing."""
         found = (*step.preview, *(each for call in step.probes for each in call.resources))
         args = self._item.arguments or self._task.args
         if unknown_in((args.get("state"), args.get("force"))) is not None or is_template(args.get("state")):
@@ -128,6 +130,7 @@ class ExpectedItem:
         return may_destroy(args) or any(each.change is Change.REMOVE for each in found)
 
     def _declaration(self, step: Step) -> str:
+        """Return the line of `read_only_tasks` to suggest, if running the task would tell the plan more."""
         is_open = step.harmless and not step.is_expected_idle
         may_run_already = any(each.preview.only_reads for each in self._outcomes or ())
         if not is_open or may_run_already or is_declared(self._task, self._item.context.settings):
@@ -200,6 +203,7 @@ class ExpectedItem:
         return self._runs(templar.with_vars({str(name): unknown for name in names if name}), assumptions)
 
     def _runs(self, templar: Templar, assumptions: Assumptions) -> bool | None:
+        """Whether the item runs if the host stays as it is now, or None if that is unknown."""
         if not self._step.is_uncertain:
             return True
         if self._reach.expected is False:

@@ -2,6 +2,9 @@
 
 With `delegate_to`, any worker may plan a task on any machine. Workers therefore share the effects by appending them to
 one file, the *journal*.
+
+Each entry is one `write` in append mode, so the workers need no lock between them. A worker unpickles only the entries
+of the machines that it asks about.
 """
 
 from __future__ import annotations

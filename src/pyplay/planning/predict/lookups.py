@@ -2,6 +2,10 @@
 
 A lookup's result is unknown until the plan is applied in two cases: one of its terms is unknown, or an earlier task may
 write a file that the lookup reads.
+
+Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
+fetched it, so the lookup would fail or return the old key. `Unknown.refuse` raises an error that marks the value as
+unknown instead.
 """
 
 from __future__ import annotations

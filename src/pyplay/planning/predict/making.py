@@ -1,5 +1,9 @@
 """Make a plan by running the playbooks in planning mode.
 
+The ordinary engine runs them, so includes, loops and handlers behave as they will in the apply. The workers only probe
+each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger, the
+plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
+
 The *document* of a plan is its JSON form, with secrets masked. The text output is generated from the document.
 """
 
@@ -114,6 +118,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         stack, owner = stack_of(project), project_of(project)
         check_stack(project, ledger, stack, owner)
         settle_intents(project, ledger)
+        # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
         serial, checkout = ledger.serial(), git_of(project).checkout()
         tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
         requested = requested_keys(ledger, stack, request.replace) if request.replace else {}
@@ -128,7 +133,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         others = OtherStacks(plan, ledger, stack, project.warn)
-        others.warn_of_rivals()
+        others.warn_of_conflicts()
         plan = others.without_their_secrets()
         identity = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": owner}
         basis = Basis(

@@ -1,4 +1,13 @@
-"""What the ledger knows about a plan's files from tasks that are not in the plan, such as those of another playbook."""
+"""Check a plan's files against what other playbooks have written to them.
+
+A *stack* is a playbook's share of the ledger.
+
+A plan sees only its own tasks, so it would miss two things:
+
+- Another playbook has put a password into the file. This plan has never read that value, and cannot mask it. So the
+  file's diff is not shown.
+- Another playbook writes other content to the file. The two would undo each other in every run, so the plan warns.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +27,17 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
     from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.model.steps import Plan, Step
+    from pyplay.planning.model.steps import Call, Plan, Step
+
+
+def _overwrites(call: Call, resource: Resource) -> bool:
+    """Whether `call` changes a line or block, or copies other content over an existing file."""
+    if kind_of(resource.id.kind).is_part:
+        return resource.changes
+    before, after = resource.before, resource.after
+    return bool("checksum" in call.args and before and after and before.get("content") != after.get("content"))
 
 
 class OtherStacks:
@@ -72,7 +90,7 @@ class OtherStacks:
             if not claim.implied and (claim.stack, claim.address) not in self._planned
         }
 
-    def warn_of_rivals(self) -> None:
+    def warn_of_conflicts(self) -> None:
         """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
         for step, entry in self._overwritten():
             contents = contents_by_stack(entry, self._ledger.arguments)
@@ -85,19 +103,17 @@ class OtherStacks:
                 self._warn("file-of-two-stacks", message, hint)
 
     def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
+        """Yield the steps that overwrite a resource which another stack claims, each with its entry."""
         steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
         for name, host in self._plan.hosts.items():
             for step in host.steps:
                 for call, each in ((sent, found) for sent in step.calls for found in sent.resources):
-                    is_rewritten = (
-                        each.before and each.after and each.before.get("content") != each.after.get("content")
-                    )
-                    if each.changes if kind_of(each.id.kind).is_part else "checksum" in call.args and is_rewritten:
+                    if _overwrites(call, each):
                         steps[key_of(name, step, each)][id(step)] = step
         entries = self._ledger.find(list(steps)) if steps else {}
-        for scope in {
-            key.scope for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part
-        }:  # it may be encrypted
+        # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
+        unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
+        for scope in {key.scope for key in unfound_parts}:
             entries |= {key: entry for key, entry in self._ledger.entries(scope).items() if key in steps}
         for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):

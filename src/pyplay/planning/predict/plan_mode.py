@@ -88,13 +88,16 @@ class PlanMode(RunMode):
         self, ledger_view: LedgerView | None, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE
     ) -> RunnableTask:
         if _needs_lifecycle(task, host, ledger_view):  # no look-ahead: rules depend on earlier items
-            gate, terms = NO_GATE, _Terms(self._journal, {}, only_shown=False, action_run=partial(self._planned, None))
+            gate, setup = (
+                NO_GATE,
+                _ItemSetup(self._journal, {}, only_shown=False, action_run=partial(self._planned, None)),
+            )
         else:
-            terms = _Terms(self._journal, self._routes, self._only_shown, action_run=None)
-        return _PlannedTask(TaskRun(context, task, host, gate), ledger_view, self._rounds[host], terms)
+            setup = _ItemSetup(self._journal, self._routes, self._only_shown, action_run=None)
+        return _PlannedTask(TaskRun(context, task, host, gate), ledger_view, self._rounds[host], setup)
 
 
-class _Terms(NamedTuple):
+class _ItemSetup(NamedTuple):
     """How the items of one task are planned. See `ItemProbe` and `PlannedItem`."""
 
     journal: ForecastLog
@@ -121,20 +124,23 @@ def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> b
 
 
 class _PlannedTask(TaskHooks):
+    """One task on one host. `work` says whether the real run is certain to reach it."""
+
     is_live = False  # the items' steps are part of the task's result
 
-    def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, terms: _Terms) -> None:
+    def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, setup: _ItemSetup) -> None:
         self._is_expected = work.uncertainty is None or work.uncertainty.expected
-        self._run, self._recorder, self._terms, self._guarded = run, TaskRecorder(run, ledger_view), terms, work.guarded
+        self._run, self._recorder, self._setup, self._guarded = run, TaskRecorder(run, ledger_view), setup, work.guarded
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items_known = True
         # By loop position, the events on which items wait until the earlier items are planned.
         self._positions: dict[int, asyncio.Event] = {}
         self._failure_vars: dict[str, Any] = {}
+        # A `rescue` section is planned although nothing has failed, so its variables have no values yet.
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
             run.base = run.base.with_vars(self._failure_vars)
-        if cause := terms.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
+        if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
 
@@ -146,14 +152,14 @@ class _PlannedTask(TaskHooks):
             return self.skipped() or self._for_controller(await self._recorder.run_items(self))
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
-        terms, recorder = self._terms, self._recorder.recorder_of(item)
-        recorder.only_shown = terms.only_shown
+        setup, recorder = self._setup, self._recorder.recorder_of(item)
+        recorder.only_shown = setup.only_shown
         if not self._items_known:
             recorder.position = WHOLE_TASK
-        probe = ItemProbe(recorder, terms.journal, self._wait_for_earlier_items, terms.routes)
+        probe = ItemProbe(recorder, setup.journal, self._wait_for_earlier_items, setup.routes)
         uncertainty = self._conditions.uncertainty
         reach = Reach(uncertainty is None, None if self._conditions.may_break else self._is_expected)
-        return PlannedItem(probe, uncertainty, reach, guarded=self._guarded, action_run=terms.action_run).run()
+        return PlannedItem(probe, uncertainty, reach, guarded=self._guarded, action_run=setup.action_run).run()
 
     def item_ended(self) -> None:
         if turn := self._positions.pop(len(self._run.outcomes), None):
@@ -188,7 +194,7 @@ class _PlannedTask(TaskHooks):
 
     def _uncertainty_after(self, error: AuthorError) -> Uncertainty | None:
         return self._conditions.uncertainty or uncertainty_about(
-            error, self._terms.journal.forecast(variables_of(self._run.host))
+            error, self._setup.journal.forecast(variables_of(self._run.host))
         )
 
     def _for_controller(self, finished: TaskResult) -> TaskResult:

@@ -1,4 +1,8 @@
-"""The conditions of a task or loop item during planning, where a condition may be unknown until the apply."""
+"""The conditions of a task or loop item during planning, where a condition may be unknown until the apply.
+
+A plan does not run commands, so it cannot evaluate `when: migration.rc == 0`. Skipping the task would hide a change
+from the reader. So the item goes on as if the condition held, with an `Uncertainty` that makes its step undecided.
+"""
 
 from __future__ import annotations
 

@@ -198,6 +198,7 @@ class PlannedItem:
         return traits.is_harmless(self._item.task, args) or is_declared(self._item.task, self._item.context.settings)
 
     def _check_include(self) -> None:
+        """Leave an include undecided if what it loads is unknown, or if it may not run."""
         call = self._item.outcome.include
         if call is not None and (unknown := unknown_in((call.args, call.apply))) is not None:
             self._item.outcome.include = None
@@ -244,6 +245,7 @@ class PlannedItem:
         args = self._safe_arguments()
         if row.layer == "set_facts" and not any(is_template(name) or name.startswith("_") for name in task.args):
             names = {name: None for name in task.args if name != "cacheable"}
+        # An include that is not loaded, or variables whose names are unknown, may change any later task.
         open_ended = names is None and (row.statement or row.layer in ("set_facts", "include_vars"))
         harmless = not (open_ended or row.regroups) and (not contacts_host(task) or self._is_harmless(args))
         if row.shown == "facts":
@@ -417,8 +419,8 @@ class PlannedItem:
         if probe.unknown_content is not None:
             return probe.unknown_content.reason
         if writer := overwriting_task(recorder.resources, probe.forecast):
-            rivalry = "it writes the whole file, so the two tasks may undo each other's changes in every run"
-            return f"what '{writer}' does: {rivalry}"
+            conflict = "it writes the whole file, so the two tasks may undo each other's changes in every run"
+            return f"what '{writer}' does: {conflict}"
         if probe.unsure and cause == self._item.task.label:
             return "what the task itself does first, such as refreshing package lists"
         return f"what '{cause}' does" if cause else ""

@@ -1,4 +1,12 @@
-"""Lifecycle rules during planning: predict replacements and triggered actions."""
+"""Lifecycle rules during planning: predict replacements and triggered actions.
+
+`lifecycle.item` has what the rules do in every kind of run. A plan adds two things:
+
+- A resource may have to be replaced although its module finds nothing to change: its last change failed, `--replace`
+  names it, or its `replace_triggered_by` fires. The step then asks for a replacement, and later tasks are told what may
+  go with it. The controller chooses the removals afterwards (`remove.replacing`).
+- It may be unknown whether the task creates or updates its resource, and so which actions of `action_trigger` run.
+"""
 
 from __future__ import annotations
 
@@ -134,6 +142,7 @@ class PlannedLifecycle:
         return {} if is_known else self._possible_events()
 
     def _may_differ(self, finding: Finding) -> bool:
+        """Whether the real call may do something else than its probe has found."""
         forecast = self._probe.forecast
         disturbed = forecast.task_with_mark(OPAQUE) or any(map(forecast.disturbs, finding.resources))
         return bool(

@@ -1,6 +1,10 @@
-"""Observe the run that makes a plan, and collect the steps that the workers return.
+"""The controller's side of planning: collect the steps that the workers return, and tell them which tasks may not run.
 
-The planner also tells the workers which tasks the real run may not reach (see `uncertainty`).
+A worker sees one task at a time. It cannot know that the task is in a `rescue` section, or is a handler whose
+notification depends on a command's result. The planner observes the engine, tracks that for each host (see
+`uncertainty`), and sends it along with the task.
+
+It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.
 """
 
 from __future__ import annotations
@@ -139,6 +143,7 @@ class Planner(Observer):
         if result.failed and not steps_of(result):
             reason = "" if result.private else str(result.result.get("msg"))
             self._builder.add(host, _step(task, Verdict.FAILURE, reason))
+        # The task may fail in the apply, so the plan must show its `rescue` section, too.
         if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
             iterator.commit(host, self._uncertainties.with_rescues(state))
         uncertainty = _uncertainty_of(result)

@@ -1,7 +1,11 @@
-"""Give the unknowns that an item leaves behind their present values: its result, and the variables that it sets.
+"""Work out what a task's result and variables would be if the host stayed as it is now: their *present values*.
 
-That is how an expectation travels. A `template` that is right now has the present result `changed: false`, so its
-handler, and a task with `when: result is changed`, are expected not to run.
+After a command, a plan cannot be sure of any later result, so each is an `Unknown`. All tasks that use one would be
+listed as "may run". To keep the plan short, an `Unknown` also carries its present value.
+
+Say that a `template` after the command finds its file right. Its present result is `changed: false`. So its handler,
+and a task with `when: result is changed`, are expected not to run. This decides only what a reader is shown (see
+`expectation`); the apply does not rely on it.
 """
 
 from __future__ import annotations
@@ -95,6 +99,7 @@ def value_before(item: ItemRun, name: str) -> Present | None:
 
 def with_present_values(item: ItemRun, facts: Variables) -> Variables:
     """Return `facts`, which the `set_fact` of `item` sets, with the present values of their unknown parts."""
+    # First use only the values that still hold. If that is not enough, use outdated ones too, and mark the result.
     for doubt in (Doubt.NONE, Doubt.OUTDATED):
         assumptions = Assumptions(doubt)
         with suppress(AuthorError, BlockingLookup):

@@ -1,5 +1,7 @@
 """Ask a host what an item would do now, when its unknown values are replaced by their present ones.
 
+A `template` with `when: check.rc == 0` is undecided, but its reader still wants to see the diff that it would make.
+
 A *preview* is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
 of earlier tasks, and runs no lookup that may have side effects.

@@ -2,6 +2,9 @@
 
 The host does not show the effects of the plan's earlier tasks yet. The *forecast* holds those predicted effects, and
 its relevant parts are sent along with each call.
+
+Say that one task will link `/srv/current` to `/srv/v2`, and the next writes `/srv/current/app.conf`. The host is told
+of the link, and so reports the file that the apply will really write.
 """
 
 from __future__ import annotations
@@ -74,7 +77,7 @@ class ItemProbe:
         routes: dict[str, object],
     ) -> None:
         self.recorder, self.journal, self._item = recorder, journal, recorder.item
-        self._position, self._routes = turn, routes
+        self._wait_for_turn, self._routes = turn, routes
         self.is_read_only_run = self.unsure = False
         self.unknown_content: Unknown | None = None
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
@@ -158,7 +161,7 @@ class ItemProbe:
         route = self._routes[self._item.target] = await remote.route()
         if self.recorder.ledger_view is None:  # the apply needs the route to compare the host with the plan
             self.recorder.claimant.take_route(*route)
-        await self._position(self.recorder.position)
+        await self._wait_for_turn(self.recorder.position)
         for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
             sent, predicted = predicted, predicted | self._predicted_paths(args, finding.resources)
             if predicted == sent:
@@ -181,6 +184,7 @@ class ItemProbe:
             return True
         if self.is_read_only_run or not traits.is_bare_command(task, args):
             return False
+        # The probe of a command shows only that login and become work. An earlier task may have shown that already.
         return self._routes.get(self._item.target) == await call.remote.route()
 
     async def run_action(self, call: ActionCall) -> dict[str, Any]:

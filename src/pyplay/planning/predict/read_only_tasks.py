@@ -1,5 +1,8 @@
 """Decide which tasks a plan may really run, because they only read.
 
+A command has no check mode, so its result is unknown, and so is each task that uses it. Running `nginx -v` would decide
+those tasks. But a plan must change nothing, so it needs evidence that a task only reads.
+
 There are three kinds of evidence, and `changed_when: false` alone is none of them:
 
 - the project *declares* the task in the setting `read_only_tasks`;

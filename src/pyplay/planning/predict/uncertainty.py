@@ -41,6 +41,7 @@ class Uncertainties:
         if any(frame.block in self._rescues for frame in state.frames):
             return _EARLIER_FAILURE
         includes = self._includes[host]
+        # Drop the includes that the host has left.
         while includes and state.position[: len(includes[-1][0])] != includes[-1][0]:
             includes.pop()
         handler = _handler_at(state)
@@ -98,8 +99,9 @@ def _combined(uncertainties: Sequence[Uncertainty]) -> Uncertainty | None:
     if not uncertainties:
         return None
     expectations = {each.expected for each in uncertainties}
-    expected = False if False in expectations else None if None in expectations else True
-    return replace(uncertainties[0], expected=expected)
+    if False in expectations:
+        return replace(uncertainties[0], expected=False)
+    return replace(uncertainties[0], expected=None if None in expectations else True)
 
 
 def _likelihood(uncertainty: Uncertainty | None) -> int:

@@ -1,5 +1,8 @@
 """Look at the files that an undecided step would manage, so that an apply notices if they change after the plan.
 
+A `copy` with `when: check.rc == 0` is *undecided*: the plan cannot tell whether it runs. If somebody edits its `dest`
+after the review, the apply must still not overwrite that edit unnoticed.
+
 These *probes* predict nothing. They see the host as it is now, render no template, and run no lookup that may have side
 effects.
 """
@@ -123,6 +126,7 @@ async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
         if row.edits_file or (has_local_source and reads_source):
             await action_of(call.task.resolved_action)(call)
         else:
+            # Only the file's present state matters, so any content will do.
             place = {name: args[name] for name in ("dest", "follow", "force") if name in args}
             await put_content(call, place, Content.of(b""), name=str(args.get("src", "")).rpartition("/")[2], source="")
     return tuple(probes)

@@ -1,8 +1,15 @@
-"""Examine a call of a module whose resources have ids (see `ledger.resources.cloud`).
+"""Call a cloud module so that it keeps acting on the same resource, and report that resource by its id.
 
-Such a module searches by name, so it loses a resource whose name changes. It is therefore told the recorded ids, and a
-second module reads the resources before and after the call. Without ids, the module's own check mode shows what its
-search finds. A resource counts as created only if that search has found nothing.
+A module such as `ec2_instance` searches by name. If the user renames the instance, it finds nothing and starts a second
+one. It is therefore told the ids that the ledger has recorded. One call of the task becomes these:
+
+1. The module's `_info` companion reads the recorded ids.
+2. The module runs in check mode, if it has one. Without ids, that shows what its own search finds.
+3. It runs for real, unless this is a plan or the prediction differs from the approved one.
+4. If something has changed, the companion reads the resources again.
+
+A resource counts as created only if the search has found nothing, so pyplay never owns what was there before.
+`ledger.resources.cloud` describes the table that says how to do all this for a module.
 """
 
 from __future__ import annotations
@@ -41,6 +48,8 @@ class Send(Protocol):
 
 
 class _ProbeError(Exception):
+    """A call that only reads has failed."""
+
     def __init__(self, finding: Finding) -> None:
         self.finding = finding
 
@@ -97,6 +106,7 @@ class CloudCall:
         return hashlib.sha256(ascii(answers).encode()).hexdigest()[:16] if all(answers) else ""
 
     async def _run_untracked(self, failed: Finding) -> Finding:
+        """Make the call as a plain run would, with a warning, because the search for its resources has `failed`."""
         finding = await self._send(self._module, self._args, real=True)
         if not finding.result.get("failed"):
             warning = f"cannot tell which resources {self._module} manages: {failed.result.get('msg')}"
@@ -139,12 +149,14 @@ class CloudCall:
             self._before = await self._read([name for name in found if name not in candidates.get("taken", ())])
         new = self._new_names() if dry.result.get("changed") or found else []
         changed = dry.result["changed"] = bool(dry.result.get("changed") or new)
-        removed = texts_at(dry.result, table.removed) if self._present else list(self._before) * changed
+        all_if_changed = list(self._before) if changed else []
+        removed = texts_at(dry.result, table.removed) if self._present else all_if_changed
         # If several resources are managed, the module does not say which of them change.
         explained = new or removed or any(self._state(each) != self._wanted for each in self._before.values())
         entries = [*gone, *(self._entry(name, None, self._wanted) for name in new)]
         for name, each in self._before.items():
-            after = None if name in removed else self._wanted if changed else self._state(each)
+            state = self._wanted if changed else self._state(each)
+            after = None if name in removed else state
             entries.append(self._entry(name, each, after, changes=changed and not explained))
         if self._candidates is None and not self._exact_ids and not new:
             # This tells the recovery of an interrupted apply that nothing exists under the provisional name.
@@ -172,6 +184,7 @@ class CloudCall:
         return f"{self._table.name_in(self._args)} (new{f' {number}' if number > 1 else ''})".lstrip()
 
     async def _carry_out(self, predicted: Finding) -> Finding:
+        """Make the real call, and return it with what it has done to each resource."""
         table, args = self._table, self._table.selecting(self._args, self._selected)
         if self._present and 0 < len(self._selected) < self._count():
             # A call that both updates and creates may return only the ids that it was told.
@@ -212,8 +225,10 @@ class CloudCall:
     ) -> dict[str, Any]:
         """Return the entry of a resource. `description` is from before the call, and `now` from after it."""
         before = None if description is None else self._state(description)
-        if before is None or after is None:
-            change = "none" if before is after else "create" if before is None else "remove"
+        if before is None:
+            change = "none" if after is None else "create"
+        elif after is None:
+            change = "remove"
         else:
             change = "update" if changes or before != after else "none"
         needs = [

@@ -2,6 +2,9 @@
 
 A coroutine function makes these *direct calls* for one host. The controller runs a play with a single placeholder task,
 and the worker runs the host's function instead of that task.
+
+The calls repeat what the ledger has recorded, perhaps months ago, and their arguments may be secret. A host's name may
+lead to another machine by now. So `DirectAccess` has the machine identified before anything recorded is sent to it.
 """
 
 from __future__ import annotations
@@ -18,7 +21,7 @@ from pyplay.ledger.model import ENVIRONMENT
 from pyplay.planning.model.removals import OWNER
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.protocol import observing_call
-from pyplay.planning.record.routes import dialled, machine_identity_of
+from pyplay.planning.record.routes import anchor_of, machine_identity_of
 from pyplay.playbook.model import Task
 from pyplay.source.shapes import JsonObject, Result, is_list
 from pyplay.source.text import Computed
@@ -191,7 +194,7 @@ class DirectAccess:
     async def _is_same_delegate(self, action: JsonObject, ledger: Ledger) -> bool:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
         remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
-        if dialled((await remote.route())[0]) == action["dialled"]:
+        if anchor_of((await remote.route())[0]) == action["dialled"]:
             return True
         known = ledger.document(MACHINE, action["delegate"]).body
         return action["dialled"] in bindings_of(known) and is_reached(

@@ -1,4 +1,8 @@
-"""Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`."""
+"""Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`.
+
+With these, a user corrects what pyplay believes: `own` lets it remove a resource that it only found, and `forget` makes
+it leave one alone. No host is contacted. Each edit takes the ledger's locks, so that it cannot interfere with an apply.
+"""
 
 from __future__ import annotations
 

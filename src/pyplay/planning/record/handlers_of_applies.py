@@ -1,4 +1,9 @@
-"""Let a plain run see the handlers that applies have left pending in the ledger, and clear those that it runs."""
+"""Let a plain run see the handlers that applies have left pending in the ledger, and clear those that it runs.
+
+Say that an apply changes `nginx.conf`, and fails before "Restart nginx". A later plain run finds the file right and
+notifies nothing, so it must learn of the restart from here. `resume.pending_files` defines the interface, because that
+package cannot import this one.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +49,7 @@ class LedgerHandlers:
         project, settings = self._project, self._project.settings
         with closing(open_ledger(project)) as ledger:
             pending = read_pending(ledger, stack := stack_of(project))
+            # In a shared ledger, another project may have a playbook of the same name. Its handlers are not ours.
             may_be_namesake = pending and settings.ledger_url and not (project.request.stack or settings.stack)
             return {} if may_be_namesake and other_projects(ledger, stack, project_of(project)) else pending
 

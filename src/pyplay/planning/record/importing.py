@@ -1,7 +1,8 @@
-"""`pyplay ledger import`: record resources that already exist on the hosts.
+"""`pyplay ledger import`: record resources that already exist on the hosts, without changing them.
 
-The command first makes a plan, which reveals the resources that the playbooks manage. The plan's *basis* names the
-stack, project and machines that the plan was made for.
+A project that comes from Ansible has configured hosts and an empty ledger, so drift and removals know nothing of them.
+The command makes a plan, which reveals the resources that the playbooks manage, and records those that exist in the
+state in which it found them. They do not count as created by pyplay unless the user passes `--own`.
 """
 
 from __future__ import annotations
@@ -64,6 +65,7 @@ def _record(
         key for scope in scopes for key, entry in ledger.entries(scope).items() if matches(entry, (), basis.stack)
     }
     new = [report for report in matching if report.key not in claimed]
+    # These differ from what their tasks ask for. As accepted drift, they are probed even under `--no-refresh`.
     differing = {report.key for report in new if report.resource.changes}
     batch = Writer(ledger, recording.run).batch(list(map(_as_unchanged, new)))
     entries = [replace(entry, accepted=entry.key in differing) for entry in batch.put if isinstance(entry, LedgerEntry)]

@@ -1,4 +1,8 @@
-"""Write a worker's intents. Calls that are ready at the same moment share a transaction, and its wait for the disk."""
+"""Write a worker's *intents*, the ledger's records of changes that are about to be made, as a group commit.
+
+An intent must be on disk before its module call is sent, or a crash could leave a change that nobody knows of. Waiting
+for the disk once for each host would be slow. So the calls that are ready at the same moment share one transaction.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,9 @@ class IntentWriter:
     def add(self, reports: Iterable[Report]) -> asyncio.Future[None]:
         """Return a future that is done when the changes among `reports` have intents. It may raise LedgerError."""
         self._reports += reports
+        # The task starts only when the event loop gets to it. Until then, other hosts add their reports.
         self._writing = self._writing or asyncio.create_task(self._write())
+        # If one caller is cancelled, the others still need the write.
         return asyncio.shield(self._writing)
 
     async def _write(self) -> None:

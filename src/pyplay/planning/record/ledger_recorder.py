@@ -2,6 +2,9 @@
 
 Workers attach their reports to task results (see `planning.record.ledger_view`). The reports are collected here
 and written in batches, at the latest before the next task is sent.
+
+An apply has also written an *intent* before each change, in case it crashes. Once the result is recorded, the intent is
+*closed*, that is, deleted. If a call gets no answer, its intent stays for `recovery`.
 """
 
 from __future__ import annotations
@@ -278,9 +281,11 @@ class LedgerRecorder(MachineTracker):
         """Yield the intents whose outcome is unknown: the call is running, got no answer, or left a job behind."""
         for intent in stored:
             entry, step = intent.entry, self._step_of(intent)
+            # `async_status` has reported the job's change.
             if entry.run == self._run and entry.key in self._finished_jobs and (entry.pending or step):
                 continue
             is_cut_off = entry.run == self._run and not entry.pending and (step is None or step.cut_off)
+            # The host is known never to have started the item.
             if is_cut_off and not entry.tainted and entry.claims[0].claimant[1:] in self._unstarted:
                 continue
             if is_cut_off and intent.before is None and entry.claims[0].host in self._disconnected:

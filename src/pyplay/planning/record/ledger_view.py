@@ -1,7 +1,13 @@
-"""A worker's view of the ledger.
+"""A worker's view of the ledger, by which it reports only what the ledger does not hold yet.
 
-The controller writes the ledger (see `planning.record.ledger_recorder`). Workers read it, so that they report only what
-it does not hold yet.
+Most runs change little. If every task still reported its resources, the controller would have to process them all (see
+`ledger_recorder`). Workers avoid that in two ways:
+
+- Before a call, `has_receipt` says whether the same task has made the same call before. The host then need not describe
+  its resources unless they change.
+- After a call, `is_recorded` compares what the host has described with the ledger.
+
+The view also notes which machine has answered under each name, since the records of a reinstalled host no longer count.
 """
 
 from __future__ import annotations
@@ -35,7 +41,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.intent_writer import IntentWriter
     from pyplay.planning.record.protection import Protections
     from pyplay.planning.record.recorded_ids import RecordedIds
-    from pyplay.planning.record.rule_records import Records
+    from pyplay.planning.record.rule_records import RuleRecords
     from pyplay.playbook.model import Play
     from pyplay.source.shapes import JsonObject, ModuleOptions
     from pyplay.templating.secrets import SecretTexts
@@ -70,11 +76,11 @@ class LedgerView:
         self._claims: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}
 
     @cached_property
-    def lifecycle(self) -> Records:
+    def lifecycle(self) -> RuleRecords:
         """The ledger entries and task history that lifecycle rules need."""
         from pyplay.planning.record import rule_records  # noqa: PLC0415  # rarely needed in plain runs
 
-        return rule_records.Records(self.ledger, self.stack)
+        return rule_records.RuleRecords(self.ledger, self.stack)
 
     @cached_property
     def ids(self) -> RecordedIds:
@@ -163,8 +169,8 @@ class LedgerView:
         `contacted` names the machines that the task contacted in calls that have no step.
         """
         new_reports: list[Report] = []
-        for step in steps if self.records else ():
-            if not self.is_recorded(host, step):
+        for step in steps:
+            if self.records and not self.is_recorded(host, step):
                 of_step = self.reports_of(host, step)
                 self._reported.update(hash(report.key) for report in of_step)
                 new_reports += of_step

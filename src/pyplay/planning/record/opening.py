@@ -1,4 +1,9 @@
-"""Derive a command's ledger, stack and locks from its settings and options."""
+"""Open the ledger for a command, and check that it is the right one.
+
+All commands must agree on the database, the workspace in it, and the *stack*, which is the playbook's share of it. So
+they derive these here, from the settings and options. The checks catch what would mix up records without an error: a
+mistyped workspace, another project's `site.yml` in a shared ledger, or another encryption key.
+"""
 
 from __future__ import annotations
 
@@ -87,7 +92,8 @@ def _moves(project: Project) -> list[Move]:
             if move.old in in_use:
                 message = f"the {move.kind} {move.old} has moved, but its name is still in use"
                 raise PlaybookError.of("bad-move", message, origin, help="remove the move, or use another name")
-            moves += [] if move in moves else [move]
+            if move not in moves:
+                moves.append(move)
         check_order(moves, origin)
     return moves
 

@@ -1,4 +1,9 @@
-"""Keep the pending handlers of applies (see `resume.pending_handlers`) in the ledger."""
+"""Keep the *pending* handlers of applies in the ledger: those that were notified, but have not run.
+
+Say that an apply changes `nginx.conf`, and fails before "Restart nginx". The next apply finds the file right and
+notifies nothing, so nginx would keep its old configuration. With this record, it runs the handler, whoever starts it.
+`resume.pending_handlers` decides when; this module stores them.
+"""
 
 from __future__ import annotations
 

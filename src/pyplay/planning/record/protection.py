@@ -2,6 +2,9 @@
 
 The rule is stored in the ledger, the database of applied resources. It therefore still applies after its task has been
 deleted from the playbook.
+
+Plans and removals are checked as a whole before anything changes (`check_tasks`, `check_removals`). A call that no plan
+has predicted is checked just before it is sent (`recording.check_unprotected`).
 """
 
 from __future__ import annotations

@@ -1,7 +1,10 @@
-"""What a worker exchanges with `remote.module_utils.examining`, the host-side code that reports resources.
+"""The names and result keys by which a worker talks to `remote.module_utils.examining` on the host.
 
-A *state reader* is a class in `remote.module_utils.resources` (a `Survey`). A *part* is a source file that is sent to
-the host with a module.
+That code wraps a module call, and adds to its result which resources the call manages. `examine` sends it and reads the
+answer. The names stand apart from that so that a run with nothing new to record need not import it.
+
+A *state reader* is the class in `remote.module_utils.resources` that reads one kind of resource; the host side calls it
+a `Survey`. A *part* is a source file that is sent to the host with a module.
 """
 
 from __future__ import annotations

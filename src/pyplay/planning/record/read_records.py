@@ -1,11 +1,15 @@
-"""Store with each claim what was read by the run that last made or renewed it.
+"""Store which inputs a run had when it asked for a resource, so that a later prune notices if one is missing.
+
+A record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each
+*claim*, the ledger's note that a task manages a resource, has the record of the last run that asked for the resource,
+and so *renewed* the claim.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
 because a prune uses a record only to find the sources that have vanished. It follows those through `set_fact`, items
 and includes in its own plan (see `remove.open_tasks`).
 
-Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They
-know a claim by `Claim.order`, which holds no secret and survives moves.
+Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
+a claim by `Claim.order`, which holds no secret and survives moves.
 """
 
 from __future__ import annotations
@@ -124,6 +128,7 @@ class Renewals:
         shared: dict[tuple[str, str], Document] = {}
 
         def store(kind: str, body: Any) -> str:
+            """Return the name of the document with `body`. That is its digest, so hosts and runs share equal ones."""
             if (kind, name := _digest(body)) not in shared:
                 shared[kind, name] = replace(self._ledger.document(kind, name), body=body)
             return name

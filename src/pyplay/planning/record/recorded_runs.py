@@ -1,4 +1,8 @@
-"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`."""
+"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`.
+
+Each run gets a document that says who ran what, and when. `pyplay undo` finds a run's changes by its name. `Recording`
+writes that document, and sets up the `LedgerRecorder` that writes the resources in between.
+"""
 
 from __future__ import annotations
 

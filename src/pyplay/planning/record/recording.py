@@ -2,6 +2,9 @@
 
 Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls of
 one loop item are then summarized as a `Step`, which is returned with the task's result.
+
+`ItemRecorder` does that for one item, and `TaskRecorder` collects the steps of a task. They decide nothing: a plan or
+an apply passes in the function that makes each call, and so adds its predictions or checks.
 """
 
 from __future__ import annotations

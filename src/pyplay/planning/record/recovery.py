@@ -1,6 +1,10 @@
 """Recover from an interrupted apply, by checking on the hosts which of its intended changes were made.
 
 An apply records each change as an *intent* before it makes the change. The intent is *open* until the outcome is known.
+
+Say that the controller is killed while a host creates `/srv/app`. The next apply would find the directory, take it for
+somebody else's, and never remove it. So the open intents are compared with the hosts first. A change that was made is
+recorded as pyplay's, and its handlers become pending.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 That takes the connection variables, without passwords and other secrets, and the identity of the machine that has
 answered, in the form that `ledger.machines` compares with its records.
+
+A file that was written with `become_user: app` must be removed as `app`, too, even after its task is deleted.
 """
 
 from __future__ import annotations
@@ -85,20 +87,20 @@ def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:
     return {name: str.__str__(value) if isinstance(value, str) else value for name, value in variables.items() if value}
 
 
-def dialled(options: ConnectionOptions) -> str:
-    """Return the anchor for the route that `options` take."""
+def anchor_of(options: ConnectionOptions) -> str:
+    """Return the *anchor* for the address and route in `options`: a value by which the ledger recognizes a machine."""
     return LOCAL if options.kind == "local" else route_anchor(options.address, way_digest(options))
 
 
 def machine_identity_of(peer: Peer, marks: Mapping[str, str]) -> JsonObject:
-    """Return the machine identity of a machine that answered over `peer`. `marks` is what it has said about itself."""
+    """Return the identity of the machine that answered over `peer`. `marks` has the id and host key that it reports."""
     return _machine_identity(peer, marks.get("id", ""), marks.get("host_key", ""))
 
 
 @lru_cache(4096)
 def _machine_identity(peer: Peer, machine_id: str, quoted_key: str) -> JsonObject:
     options, key = peer
-    anchors = [dialled(options), *([digest_of("fingerprint", key.fingerprint)] if key else ())]
+    anchors = [anchor_of(options), *([digest_of("fingerprint", key.fingerprint)] if key else ())]
     return {
         "id": machine_id,
         "host_key": quoted_key,

@@ -1,4 +1,9 @@
-"""A worker's cache of the ledger entries that lifecycle rules need."""
+"""A worker's cache of the ledger entries that lifecycle rules need.
+
+For each loop item, the rules ask whether a resource has `prevent_destroy`, whether its last change failed (it is then
+*tainted*), and what its task managed before. Asking the database each time would be slow, so each machine's entries are
+read once. What this worker's tasks do is added, so a rule that an earlier task has just set holds at once.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.claims import by_claimant
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.record.protection import RULE, Protections
-from pyplay.planning.record.trigger_history import History
+from pyplay.planning.record.trigger_history import TriggerHistory
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -21,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
 
 
-class Records:
+class RuleRecords:
     """Cached ledger entries, and the changes that this worker's tasks have made since they were read.
 
     `stack` is the ledger's name for the current playbook.
@@ -29,7 +34,7 @@ class Records:
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
         self._ledger, self._stack = ledger, stack
-        self.history = History()
+        self.history = TriggerHistory()
         self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, the tasks that have started
         self._lineages: dict[int, Lineage] = {}
         self._claimed: dict[str, dict[tuple[str, ...], list[LedgerEntry]]] = {}

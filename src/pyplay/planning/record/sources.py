@@ -1,4 +1,9 @@
-"""Remember the inventory sources with which claims were made. A host that another inventory lacks has not left."""
+"""Remember the inventory sources of each apply, so that a prune notices when one is missing.
+
+Say that `-i base -i extra` put web1 into the group `db`. With `-i base` alone, web1 is no longer in that play, but
+nobody has decided that its database should go. So each of the ledger's claims has a digest of its run's sources, and
+the list itself is stored once, under that digest.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,10 @@
 """Read the current state of the resources that the ledger records, without a playbook and without changing them.
 
-This detects drift, and finds out what an interrupted apply did. A `StateReader` is a direct call (see `direct_calls`).
+This detects drift, and finds out what an interrupted apply did. It runs in a worker (see `direct_calls`).
+
+Most resources, such as files and packages, can be read by name, many in one call. For the others, the recorded module
+call is repeated in check mode. A resource that cannot be read either way gets a reason, so that it is never reported as
+unchanged.
 """
 
 from __future__ import annotations
@@ -116,7 +120,9 @@ class StateReader:
             try:
                 probes: _Probes = {}
                 await self._observe(connect, claims, probes, answer)
-                for key in () if self.of_intents else claims:
+                if self.of_intents:
+                    continue
+                for key in claims:
                     if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
                         answer.observed[key] = None
                         continue
@@ -128,6 +134,7 @@ class StateReader:
         return answer
 
     def _subjects(self) -> Iterator[tuple[LedgerEntry, Claim]]:
+        """Yield the entries to read, each with the claim that says how to reach it and as which user."""
         ledger = self.ledger
         for scope in self.scopes:
             if self.of_intents:
@@ -155,6 +162,7 @@ class StateReader:
     async def _observe(
         self, connect: DirectAccess, claims: Mapping[Key, Claim], probes: _Probes, answer: MachineState
     ) -> None:
+        """Add the state of the resources of `claims`, which all have the same route, to `answer`."""
         route = next(iter(claims.values())).route
         seen, known = await connect.identify(route), self.ledger.document(MACHINE, self.machine).body
         answer.is_replaced |= not is_proven(known, seen)

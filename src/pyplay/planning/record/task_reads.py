@@ -1,4 +1,14 @@
-"""In a worker, log what each task reads while it decides which resources to manage, and attach that to its result."""
+"""In a worker, log what each task reads while it decides which resources to manage, and attach that to its result.
+
+A prune needs this to tell why a resource is no longer asked for. Only some reads can be the reason:
+
+    - copy:
+        dest: "/etc/{{ site }}.conf"    # names the resource
+        content: "{{ text }}"           # only fills it, and is left out
+      when: enabled                     # decides, if it is false
+
+`source.read_log` collects the reads of each such part, and this module sorts them into a `TaskReads`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""What a plan can tell about a task from its action and arguments alone, without contacting its host."""
+"""What a plan can tell about a task from its action and arguments alone, without contacting its host.
+
+A plan does not run commands, and cannot probe a task whose condition is unknown. It must still know what such a task
+may do to later ones. A `stat` changes nothing, a `copy` at most its `dest`, and a `shell` anything. The answers come
+from `playbook.action_table`.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Remember which resources each task has changed, to decide whether a `replace_triggered_by` fires.
 
-A *watch* is one entry of `replace_triggered_by`.
+With `replace_triggered_by: [Write config]`, a task's resource is replaced whenever that earlier task changes something.
+Each entry of the list is a *watch*. A plan may only know that the task *may* change something, so events say whether
+they are sure. The apply keeps a history of its own, and checks the watches again.
 """
 
 from __future__ import annotations
@@ -35,7 +37,7 @@ class ChangeEvent(NamedTuple):
     observed: tuple[str, ...] = ()  # all attributes of a resource that exists
 
 
-class History:
+class TriggerHistory:
     """The events of each host, by task."""
 
     def __init__(self) -> None:
@@ -72,6 +74,7 @@ class History:
 
 
 def _events_of(host: str, step: Step) -> Iterator[ChangeEvent]:
+    """Yield what `step` changes. If its prediction may not hold, any attribute may change."""
     key, scope = None if step.item == WHOLE_TASK else step.key, step.scope or host
     if step.is_uncertain:
         yield ChangeEvent(key, Change.UPDATE, None, sure=False, scope=scope)

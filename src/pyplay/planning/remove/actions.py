@@ -1,9 +1,10 @@
 """Attach the lifecycle actions `before_destroy` and `after_destroy` to the removals of resources.
 
-The actions come from the ledger. They are stored in a *claim*, the record that a task manages a resource.
+A task may say "stop the service before my unit file is removed". When that time comes, the task may have been deleted.
+So its actions are stored in its *claim*, the ledger's record that it manages the file, and are taken from there.
 
-Several machines may claim one resource at an endpoint, but only the first removes it. An action holds one host's
-data and secrets, so it runs on the machine of its own claim.
+Several machines may claim one resource on a server, such as a database, but only the first removes it. An action holds
+one host's data and secrets, so it still runs on the machine of its own claim.
 """
 
 from __future__ import annotations
@@ -29,7 +30,9 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
         is_destroyed = (
             removal.changes and not removal.revoked and not (undoing and removal.disposition is Disposition.RESTORE)
         )
-        for claim in removal.claims if is_destroyed else ():
+        if not is_destroyed:
+            continue
+        for claim in removal.claims:
             positions.setdefault(claim.claimant, []).append(position)
             if ON_DESTROY in claim.lifecycle and not claim.implied:
                 claims[*claim.claimant, claim.run] = claim
@@ -54,6 +57,5 @@ def _extended(
     known = [{name: value for name, value in action.items() if name != OWNER} for action in present]
     is_elsewhere = (claim.machine, claim.binding) != (removal.claim.machine, removal.claim.binding)
     owner = {OWNER: (removal.key, claim)} if is_elsewhere else {}
-    return *present, *(
-        action if action["delegate"] else {**action, **owner} for action in actions if action not in known
-    )
+    added = [action if action["delegate"] else {**action, **owner} for action in actions if action not in known]
+    return (*present, *added)

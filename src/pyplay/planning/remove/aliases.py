@@ -2,6 +2,9 @@
 
 The ledger keeps separate entries for each name. A resource must not be removed under one name while a task still
 manages it under another.
+
+Say that `web1` and `db1` are one machine, and the plays of both install `rsync`. Dropping it from the first play makes
+it an orphan of `web1`, but the package must stay.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""Remove or restore a resource by calling the module that manages it, as the module's `undo` table describes."""
+"""Remove or restore a resource by calling the module that manages it, as the module's `undo` table describes.
+
+pyplay knows no general way to remove a user or a database, but the module that made it does. With `undo: {remove:
+{state: absent}}`, the recorded call `{name: app}` is repeated as `{name: app, state: absent}`.
+
+A module does whatever it is told, so the call is first tried in check mode. It is not made if somebody has changed the
+resource since pyplay applied it, or if it would also affect a resource that stays.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +48,7 @@ class ModuleUndo:
     def __init__(self, removal: Removal, arguments: ModuleOptions, altered: Attributes) -> None:
         self._removal, self._module = removal, module_of(removal.entry, removal.claim)
         rule, former, applied = removal.rule, removal.former or {}, removal.entry.attributes or {}
+        # What the host must still show. Any other value is somebody's later change, which is not reverted.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
         self._original_args = arguments
         self._unrestorable: list[str] = []
@@ -49,22 +57,29 @@ class ModuleUndo:
         elif rule.roll_back:
             self._undo_options, self._expected = self._fill_placeholders(rule.roll_back), dict(applied)
         else:
-            restorable = () if isinstance(rule.restore, bool) else rule.restore
-            known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
-            differing = [name for name in altered if former.get(name) != altered[name]]
-            self._undo_options = {name: known[name] for name in differing if name in restorable and name in known}
-            self._expected |= {name: altered[name] for name in self._undo_options}
-            lost = (former.keys() - known.keys()).intersection(removal.claim.watched)
-            self._unrestorable = sorted({*differing, *lost} - self._undo_options.keys() - _DERIVED_ATTRIBUTES)
-            unaltered = {name: value for name, value in self._expected.items() if name in restorable}
-            # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
-            self._undo_options = self._undo_options and unaltered | self._undo_options
+            self._undo_options = self._restoring_options(former, altered)
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
         self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
         if IDS in arguments:  # the call may have managed several resources
             self._args[IDS] = [removal.key.identity]
         is_regrouping = removal.key.kind == "user" and "groups" in self._undo_options
         self._granted = _granted_groups(former, applied, altered) if is_regrouping else None
+
+    def _restoring_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
+        """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
+        rule = self._removal.rule
+        restorable = () if isinstance(rule.restore, bool) else rule.restore
+        known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
+        differing = [name for name in altered if former.get(name) != altered[name]]
+        options = {name: known[name] for name in differing if name in restorable and name in known}
+        self._expected |= {name: altered[name] for name in options}
+        lost = (former.keys() - known.keys()).intersection(self._removal.claim.watched)
+        self._unrestorable = sorted({*differing, *lost} - options.keys() - _DERIVED_ATTRIBUTES)
+        if not options:
+            return {}
+        # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
+        unaltered = {name: value for name, value in self._expected.items() if name in restorable}
+        return unaltered | options
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
         """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""
@@ -161,4 +176,6 @@ def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes
 
 
 def _is_affected(resource: Resource) -> bool:
-    return resource.change is Change.REMOVE and resource.id.kind != "group" if resource.implied else resource.changes
+    if resource.implied:  # a user's own group does not count, since `_fix_groups` brings it back
+        return resource.change is Change.REMOVE and resource.id.kind != "group"
+    return resource.changes

@@ -1,4 +1,11 @@
-"""What a whole plan knows about the task of a claim: whether it exists, was evaluated, and had all its inputs."""
+"""Answer a prune's questions about the task that once asked for a resource, when the plan no longer does.
+
+The ledger's *claim* says that the task "Sites" wrote `blog.conf` on web1. Is that task still in the project? Is web1
+still in its play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for
+the file since? `evidence.judge` decides from the answers whether the file may go.
+
+One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +20,7 @@ from pyplay.planning.record.last_wanted import LastWanted
 from pyplay.planning.record.read_records import ReadRecord, ReadRecords, task_digest
 from pyplay.planning.remove.evidence import Evidence
 from pyplay.planning.remove.trace import entered_by
-from pyplay.planning.remove.vanished import Comparison, Shortfall
+from pyplay.planning.remove.vanished import InputComparison, MissingInputs
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.fork_safety import cached_property
@@ -21,7 +28,7 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.planning.record.git import Git
-    from pyplay.planning.remove.open_tasks import Loaded, OpenTasks
+    from pyplay.planning.remove.open_tasks import LoadedTasks, OpenTasks
     from pyplay.planning.remove.remover import Remover
     from pyplay.planning.remove.trace import Trace
 
@@ -32,19 +39,19 @@ class PlanCoverage:
     def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace, git: Git) -> None:
         self.plan, self.stack, self.covers, self._remover, self._trace = plan, stack, remover.covers, remover, trace
         self.records, self._git = ReadRecords(remover.ledger), git
-        self._shortfalls: dict[tuple[ReadRecord | None, str], Shortfall] = {}
-        self._open_tasks: dict[Shortfall, OpenTasks] = {}
+        self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
+        self._open_tasks: dict[MissingInputs, OpenTasks] = {}
         self._digests: dict[str, str] = {}  # of the tasks, by address
         self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
         self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
         self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
 
     @cached_property
-    def loaded(self) -> Loaded:
+    def loaded(self) -> LoadedTasks:
         """The tasks that the plan has loaded."""
-        from pyplay.planning.remove.open_tasks import Loaded  # noqa: PLC0415  # only if there may be orphans
+        from pyplay.planning.remove.open_tasks import LoadedTasks  # noqa: PLC0415  # only if there may be orphans
 
-        return Loaded(self._remover.project)
+        return LoadedTasks(self._remover.project)
 
     @cached_property
     def replacing(self) -> set[str]:
@@ -55,22 +62,26 @@ class PlanCoverage:
         return {stable_address(task.address) for task in self.loaded.tasks if asks_for_replacement(task)}
 
     @cached_property
-    def _comparison(self) -> Comparison:
-        return Comparison(self._remover.project, self._remover.ledger, self._trace, self._git)
+    def _comparison(self) -> InputComparison:
+        return InputComparison(self._remover.project, self._remover.ledger, self._trace, self._git)
 
     def open_tasks(self, record: ReadRecord | None = None, sources: str = "") -> OpenTasks:
-        """Return the tasks that are open as far as a claim with this `record` and `Claim.sources` is concerned."""
+        """Return the tasks that may want more than the plan shows.
+
+        That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
+        `sources` is the digest of its inventory sources.
+        """
         from pyplay.planning.remove.open_tasks import OpenTasks  # noqa: PLC0415  # only if there may be orphans
 
         remover = self._remover
-        if (record, sources) not in self._shortfalls:
-            self._shortfalls[record, sources] = self._comparison.shortfall(record, sources)
-        if (shortfall := self._shortfalls[record, sources]) not in self._open_tasks:
+        if (record, sources) not in self._missing_inputs:
+            self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
+        if (missing_inputs := self._missing_inputs[record, sources]) not in self._open_tasks:
             limit = "--limit leaves out some hosts" if remover.is_limited else ""
-            self._open_tasks[shortfall] = OpenTasks(
-                remover.project, self.plan, self._trace, self.loaded, shortfall=shortfall, limit=limit
+            self._open_tasks[missing_inputs] = OpenTasks(
+                remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing_inputs, limit=limit
             )
-        return self._open_tasks[shortfall]
+        return self._open_tasks[missing_inputs]
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""
@@ -162,10 +173,11 @@ class PlanCoverage:
         """Return what the plan knows about the task of `claim`. `gap` becomes `Evidence.gap`."""
         (evaluated, entered), address = self.reached(claim.host), stable_address(claim.address)
         include = self.loaded.include_of(claim.address)
-        if include is not None and include[1] not in entered:
-            address = include[0]
+        # The tasks of a skipped include are not loaded, but nobody has deleted them. The include stands in for them.
+        if include is not None and include.content not in entered:
+            address = include.address
             while address not in evaluated and (outer := self.loaded.include_of(address)):
-                address = outer[0]
+                address = outer.address
         plays = self.plan.hosts.get(claim.host, HostPlan()).plays
         record, task_exists = self.records.of(entry, claim), address in self.loaded.addresses
         if not task_exists and not gap:

@@ -1,6 +1,12 @@
-"""Decide what happens to the resources of one machine or remote service (a *scope*) when claims on them end.
+"""Decide what happens to the resources of one machine or server (a *scope*) when tasks stop managing them.
 
-A resource is removed only if no other claim on it remains, and no remaining resource depends on it.
+A task's *claim* on the resource then ends, and the resource gets a `Disposition`:
+
+    REMOVE   pyplay has created it
+    RESTORE  it was there before, and pyplay has changed it
+    FORGET   it was found as it is, or cannot be reverted; it only leaves the ledger
+    KEEP     something that stays needs it, as a file needs its directory
+    RELEASE  another task still manages it, so only the claim goes
 
 An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
 lists the named resources that it came with. It stays for as long as one of them stays.
@@ -72,6 +78,7 @@ def decide(
         if ending[name] and name not in scope.holders
     }
     releases = scope.releases()
+    # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [item for item in own.values() if item.sealed]
     scope.holders |= {item.key.id: item.claim.stack for item in sealed}
     kept = [*sealed, *scope.keep_needed(own)]
@@ -135,11 +142,11 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
     result = dict(removals)
     pending = [item for item in removals.values() if item.is_spared]
     while pending:
-        user = pending.pop().entry
-        for name in needs_of(user.key.id, user.needs):
+        dependent = pending.pop().entry
+        for name in needs_of(dependent.key.id, dependent.needs):
             if name in result and result[name].disposition is Disposition.REMOVE:
                 result[name] = replace(
-                    result[name], disposition=Disposition.FORGET, reason=f"{describe(user)} needs it"
+                    result[name], disposition=Disposition.FORGET, reason=f"{describe(dependent)} needs it"
                 )
                 pending.append(result[name])
     for name, removal in result.items():
@@ -157,12 +164,12 @@ def describe(entry: LedgerEntry) -> str:
     return f"{entry.key.kind} {entry.shown.identity}"
 
 
-def hand_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Removal:
-    """Return `removal` changed so that its resource is kept, because the resource `user` needs it.
+def hand_over(removal: Removal, dependent: ResourceId, stack: str, reason: str) -> Removal:
+    """Return `removal` changed so that its resource is kept, because the resource `dependent` needs it.
 
-    The claim passes to `stack`, and is tied to `user` through `Claim.along`. It therefore ends when `user` is removed.
+    The claim passes to `stack`, and is tied to `dependent` through `Claim.along`. So it ends when that is removed.
     """
-    heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(user,))
+    heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(dependent,))
     return replace(removal, disposition=Disposition.KEEP, reason=reason, heir=heir)
 
 
@@ -173,12 +180,12 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
         for source in removal.claim.along:
             implied_by[key.scope, source].append(key)
     while staying:
-        user = staying.pop()
-        needs = [Key(user.key.scope, *need) for need in needs_of(user.key.id, user.needs)]
-        for key in (*needs, *implied_by[user.key.scope, user.key.id]):
+        dependent = staying.pop()
+        needs = [Key(dependent.key.scope, *need) for need in needs_of(dependent.key.id, dependent.needs)]
+        for key in (*needs, *implied_by[dependent.key.scope, dependent.key.id]):
             if key in removals and removals[key].disposition is Disposition.REMOVE:
                 removals[key] = replace(
-                    removals[key], disposition=Disposition.KEEP, reason=f"{describe(user)} needs it"
+                    removals[key], disposition=Disposition.KEEP, reason=f"{describe(dependent)} needs it"
                 )
                 staying.append(removals[key].entry)
 
@@ -255,38 +262,38 @@ class _ScopeDecider:
         implied = PathIndex((f"{name.identity}/", name) for name, item in orphans.items() if item.claim.implied)
         kept_for: list[tuple[Removal, ResourceId]] = []
         while pending:
-            user = pending.pop()
-            for name in (*implied_by[user], *self._needed_by(user, orphans, implied)):
+            dependent = pending.pop()
+            for name in (*implied_by[dependent], *self._needed_by(dependent, orphans, implied)):
                 if name not in self.holders:
-                    self.holders[name] = self.holders[user]
-                    kept_for.append((orphans[name], user))
+                    self.holders[name] = self.holders[dependent]
+                    kept_for.append((orphans[name], dependent))
                     pending.append(name)
         return [
-            self._hand_over_to(item, user)
-            for item, user in kept_for
+            self._hand_over_to(item, dependent)
+            for item, dependent in kept_for
             if not any(map(self._is_still_implied, item.claims))
         ]
 
-    def _hand_over_to(self, removal: Removal, user: ResourceId) -> Removal:
-        entry = self._entries.get(user)
+    def _hand_over_to(self, removal: Removal, dependent: ResourceId) -> Removal:
+        entry = self._entries.get(dependent)
         reason = f"{describe(entry) if entry else 'a new task'} needs it"
-        if removal.key.scope != removal.claim.machine and self.holders[user] in ("", removal.claim.stack):
+        if removal.key.scope != removal.claim.machine and self.holders[dependent] in ("", removal.claim.stack):
             # It stays an orphan, because the need may end first: an instance can leave its security group.
             return replace(removal, disposition=Disposition.KEEP, reason=reason)
-        return hand_over(removal, user, self.holders[user], reason)
+        return hand_over(removal, dependent, self.holders[dependent], reason)
 
     def _needed_by(
-        self, user: ResourceId, orphans: Mapping[ResourceId, Removal], implied: PathIndex[ResourceId]
+        self, dependent: ResourceId, orphans: Mapping[ResourceId, Removal], implied: PathIndex[ResourceId]
     ) -> list[ResourceId]:
-        """Return the orphans that `user` needs. Those that are inside its trees are taken out of `implied`."""
-        if not self._is_present(user):
+        """Return the orphans that `dependent` needs. Those that are inside its trees are taken out of `implied`."""
+        if not self._is_present(dependent):
             return []
-        planned = self._wanted.resources.get(user)
-        needs = needs_of(user, (planned or self._entries[user]).needs)
-        for claim in self._staying[user] if planned is None else ():
+        planned = self._wanted.resources.get(dependent)
+        needs = needs_of(dependent, (planned or self._entries[dependent]).needs)
+        for claim in self._staying[dependent] if planned is None else ():
             needs.update(users_of(claim.route))
         # A newer archive or tree does not claim the files that it has in common with the old one.
-        writes = planned.writes if planned and kind_of(user.kind).is_tree else ()
+        writes = planned.writes if planned and kind_of(dependent.kind).is_tree else ()
         trees = [path for path in writes if path.endswith("/")]
         if planned is not None and (members := set(planned.members.split())):
             inside = (name for path in trees for name in implied.starting_with(path))
@@ -297,7 +304,7 @@ class _ScopeDecider:
             name
             for name in needs & orphans.keys()
             if orphans[name].disposition is Disposition.REMOVE
-            or (orphans[name].changes and user in self._parts.get(name.identity, NO_NEIGHBOURS))
+            or (orphans[name].changes and dependent in self._parts.get(name.identity, NO_NEIGHBOURS))
         )
 
     def protect_neighbours(self, removal: Removal) -> Removal:

@@ -1,8 +1,11 @@
-"""Tell whether what an expression has read is configuration, and whether that configuration was complete.
+"""Tell whether a false condition or a shorter loop is the user's decision, from what the expression has read.
 
-`when: not installed.stat.exists` is false because the task has done its work, not because its author has turned it
-off. And `loop: "{{ ansible_play_hosts }}"` is shorter under `--limit`, although nobody has retired a host. A *doubt* is
-a phrase that says so. The reads come from `source.read_log`; no template's text is searched.
+`when: backup_enabled` is false because the user has turned it off, so a prune may remove what the task made. But `when:
+not installed.stat.exists` is false because the task has done its work. And `loop: "{{ ansible_play_hosts }}"` is
+shorter under `--limit`, although nobody has retired a host.
+
+A *doubt* is the phrase that tells the user such a reason for keeping a resource, and "" means that there is none. The
+reads are logged during evaluation (`source.read_log`); no template's text is searched.
 """
 
 from __future__ import annotations
@@ -19,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pyplay.planning.remove.trace import Trace
-    from pyplay.planning.remove.vanished import Shortfall
+    from pyplay.planning.remove.vanished import MissingInputs
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
     from pyplay.source.read_log import Read
@@ -58,10 +61,10 @@ class Doubts:
         patterns: By play id, why its `hosts` may match fewer hosts than usual.
     """
 
-    def __init__(self, project: Project, trace: Trace, shortfall: Shortfall, limit: str) -> None:
-        self._project, self._facts, self._shortfall = project, trace.facts, dict(shortfall.reads)
+    def __init__(self, project: Project, trace: Trace, missing_inputs: MissingInputs, limit: str) -> None:
+        self._project, self._facts, self._missing_inputs = project, trace.facts, dict(missing_inputs.reads)
         self._limit, self._limited_plays = limit, dict[int, bool]()
-        self.all_variables = self.groups = shortfall.inventory
+        self.all_variables = self.groups = missing_inputs.inventory
         self.play_hosts = next(iter(trace.failures.values()), "")
         self.variables: dict[str, str] = {}
         self.patterns: dict[int, str] = {}
@@ -72,15 +75,15 @@ class Doubts:
         for task in (task for task in tasks if task.register):
             self.variables |= {name: f"`{name}` holds the host's state" for name in names_set_by(task)}
 
-    def about(self, reads: Iterable[Read], play: Play, setback: str = "", *, has_facts: bool = True) -> str:
+    def about(self, reads: Iterable[Read], play: Play, earlier_doubt: str = "", *, has_facts: bool = True) -> str:
         """Return why `reads` are no evidence of what the user wants, or "". The other arguments are `Evaluation`'s."""
-        return next(filter(None, self._doubts(sorted(reads), play, setback, has_facts=has_facts)), "")
+        return next(filter(None, self._doubts(sorted(reads), play, earlier_doubt, has_facts=has_facts)), "")
 
     def about_sources(self, reads: Iterable[Read]) -> str:
         """Like `about`, but only ask whether a source of `reads` has vanished."""
-        return min((self._shortfall[read] for read in reads if read in self._shortfall), default="")
+        return min((self._missing_inputs[read] for read in reads if read in self._missing_inputs), default="")
 
-    def _doubts(self, reads: list[Read], play: Play, setback: str, *, has_facts: bool) -> Iterator[str]:
+    def _doubts(self, reads: list[Read], play: Play, earlier_doubt: str, *, has_facts: bool) -> Iterator[str]:
         """Yield doubts and empty strings. Users see only the first doubt, so the most specific ones come first."""
         variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in _CONSTANTS]
         names = {read.name for read in variables}
@@ -96,7 +99,7 @@ class Doubts:
         yield from (read.name for read in reads if read.kind == read_log.STATE)
         yield from (self._about_variable(read, has_facts=has_facts) for read in variables)
         if variables:
-            yield setback or self.all_variables
+            yield earlier_doubt or self.all_variables
 
     def _about_variable(self, read: Read, *, has_facts: bool) -> str:
         name = read.name.removeprefix("ansible_facts.")

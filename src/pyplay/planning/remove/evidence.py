@@ -1,6 +1,13 @@
-"""The rule that decides whether a claim has ended. A claim ends only for a positive reason; otherwise it stays.
+"""The rule that decides whether a task has stopped asking for a resource, so that a prune may remove it.
 
-`orphans` gathers the evidence about each claim that a plan does not renew.
+The ledger has a *claim* for each task and resource. That a plan lacks the resource does not end the claim: its task may
+have been skipped by accident. A claim ends only for one of three reasons:
+
+- its task was deleted;
+- its task was evaluated with all its inputs, and left the resource out;
+- its host is no longer in the task's play.
+
+`orphans` gathers the evidence. The rule stands apart from that so that it can be read and tested as a whole.
 """
 
 from __future__ import annotations

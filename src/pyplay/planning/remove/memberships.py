@@ -1,4 +1,10 @@
-"""Take back the groups that were appended to a user who is still managed, once no task asks for them."""
+"""Take back the groups that were appended to a user who is still managed, once no task asks for them.
+
+Say that `user: {name: ann, groups: [docker, sudo], append: true}` loses `sudo`. The module never takes a group away
+under `append`, and ann is no orphan, so neither the task nor an ordinary removal would end that membership.
+
+A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +38,10 @@ def with_revocations(
 
 
 def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Removal | None:
+    """Return the removal that takes the user of `entry` out of groups, or None.
+
+    It starts from the groups that the user has gained, and drops each one that may be wanted or is not pyplay's.
+    """
     if entry.ownership is Ownership.OBSERVED or entry.attributes is None or "groups" in entry.secret:
         return None
     codec, granted = remover.ledger.codec, groups_of(entry.attributes) - groups_of(entry.original or {})
@@ -44,19 +54,20 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
     if not (granted := granted - _wanted(planned, granted)):
         return None
     renewed = {claim.claimant for claim in planned}
-    settled = [
+    # The claims whose tasks are known to want no more than the plan shows.
+    conclusive = [
         claim
         for claim in entry.claims
         if (view.is_complete(entry, claim) if claim.claimant in renewed else view.ends(entry, claim))
     ]
-    if len(settled) < len(entry.claims):  # only the groups that a settled task has asked for are known to be its own
-        granted &= {group for claim in settled for group in watched_groups(claim.watched)}
-        granted -= _wanted((claim for claim in entry.claims if claim not in settled), granted)
+    if len(conclusive) < len(entry.claims):  # any other group may have come from one of the other tasks
+        granted &= {group for claim in conclusive for group in watched_groups(claim.watched)}
+        granted -= _wanted((claim for claim in entry.claims if claim not in conclusive), granted)
     if entry.ownership is Ownership.ADOPTED:  # without those that a task has found already in place
         granted &= groups_of(json.loads(remover.ledger.content(entry.kept) or "{}").get("altered", {}))
     if not granted or any(claim.lifecycle.get("destroy") is False for claim in entry.claims):
         return None
-    claim = max(settled, key=lambda claim: len(granted & watched_groups(claim.watched)))
+    claim = max(conclusive, key=lambda claim: len(granted & watched_groups(claim.watched)))
     judgement = view.judgement(entry, claim)
     return Removal(
         entry=entry,
@@ -70,7 +81,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
 
 
 def _wanted(claims: Iterable[Claim], groups: set[str]) -> set[str]:
-    """Return those of `groups` on which `claims` have a say. A task that sets or ignores `groups` has one on all."""
+    """Return those of `groups` that `claims` may want. That is all of them if a task sets or ignores `groups`."""
     wanted: set[str] = set()
     for claim in claims:
         if "groups" in claim.watched or {"groups", "all"}.intersection(claim.lifecycle.get("ignore_changes", ())):

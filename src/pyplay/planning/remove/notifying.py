@@ -1,4 +1,9 @@
-"""The handlers of removed resources. A prune runs those that the play still has; undo and destroy name them."""
+"""Run the handlers of removed resources: nginx must be reloaded when a site's file goes, as it was when it came.
+
+The task may be deleted by then, so the ledger stores the names that it notified. A prune looks those up in the host's
+plays, and then runs the plays once more without their tasks, which only flushes the handlers. Undo and destroy run no
+playbook, so they only name the handlers.
+"""
 
 from __future__ import annotations
 
@@ -42,13 +47,12 @@ if TYPE_CHECKING:
 
 
 def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
-    """Return `removals` with the notifications of their tasks marked as not sent."""
-    return [
-        replace(removal, unnotified=names)
-        if removal.changes and (names := tuple(dict.fromkeys(name for each in removal.claims for name in each.notify)))
-        else removal
-        for removal in removals
-    ]
+    """Return `removals`, each with the names that its tasks notify as `unnotified`."""
+    named: list[Removal] = []
+    for removal in removals:
+        names = tuple(dict.fromkeys(name for claim in removal.claims for name in claim.notify))
+        named.append(replace(removal, unnotified=names) if removal.changes and names else removal)
+    return named
 
 
 def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> list[Removal]:
@@ -81,7 +85,10 @@ def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> 
 
 
 class PruneHandlers(Observer):
-    """Runs the handlers of `removals`. They are pending in the ledger from now on, so create this first."""
+    """Runs the handlers of `removals`.
+
+    Create this before anything is removed. It stores the handlers as pending, so that a crash cannot lose them.
+    """
 
     def __init__(self, remover: Remover, recording: Recording, removals: Sequence[Removal]) -> None:
         self._remover, self._recording, self._planned = remover, recording, _pending_for(removals)

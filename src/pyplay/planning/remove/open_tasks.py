@@ -1,7 +1,14 @@
-"""Find the *open* tasks of a plan: those that may still want more than their steps show.
+"""Find the *open* tasks of a plan: those that may want more than their steps show. A prune keeps what they may want.
 
-A task is closed on a host only if it was evaluated there to the end, from complete configuration (see `doubts`).
-Every other task has a *gap*, a phrase that says what is missing.
+A task is closed on a host only if it was evaluated there to the end, from complete configuration (see `doubts`). Every
+other task has a *gap*, a phrase for the user that says what is missing. A gap spreads through variables:
+
+    - set_fact: {wanted: "{{ sites | default([]) }}"}    # open, because `-e sites=…` was forgotten
+    - copy: {dest: "/etc/{{ item }}.conf", content: ""}
+      loop: "{{ wanted }}"                               # open, because `wanted` comes from an open task
+
+It spreads through groups and includes in the same way. A skipped task has no step, so it gets a *stand-in*: a step that
+holds what its text says about its resource. `possible_owners` matches those with the ledger's resources.
 """
 
 from __future__ import annotations
@@ -30,7 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.record.attachments import TaskReads
     from pyplay.planning.remove.trace import Evaluation, Trace
-    from pyplay.planning.remove.vanished import Shortfall
+    from pyplay.planning.remove.vanished import MissingInputs
     from pyplay.run.project import Project
 
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
@@ -63,7 +70,14 @@ class OpenTask(NamedTuple):
     settled_loop: TaskReads | None = None
 
 
-class Loaded:
+class Include(NamedTuple):
+    """The stable address of an include, and the address of the file or role that it has loaded."""
+
+    address: str
+    content: str
+
+
+class LoadedTasks:
     """The tasks that a plan has loaded. Create it before `OpenTasks` loads more."""
 
     def __init__(self, project: Project) -> None:
@@ -75,31 +89,38 @@ class Loaded:
         self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
         self.reads, self.roles = set(project_reads(project)), list(loader.roles.values())
 
-    def include_of(self, address: str) -> tuple[str, str] | None:
-        """Return the innermost include around `address`, and the address of the file or role that it has loaded."""
+    def include_of(self, address: str) -> Include | None:
+        """Return the innermost include around `address`."""
         parts = address.split(SEPARATOR) if self.includes else []
         for end in range(len(parts) - 1, 0, -1):
             include = stable_address(SEPARATOR.join(parts[:end]) + SEPARATOR).removesuffix(SEPARATOR)
             if include in self.includes:
-                return include, SEPARATOR.join(parts[: end + 1])
+                return Include(include, SEPARATOR.join(parts[: end + 1]))
         return None
 
 
 class OpenTasks:
     """The open tasks of `plan`, whose evaluations are in `trace`.
 
-    `shortfall` and `limit` say how vanished sources and `--limit` have left the inputs incomplete, if they have.
+    `missing_inputs` and `limit` say how vanished sources and `--limit` have left the inputs incomplete, if they have.
 
     Attributes:
         missing_tasks: Why the project may lack tasks that nobody has deleted, or "".
     """
 
     def __init__(
-        self, project: Project, plan: Plan, trace: Trace, loaded: Loaded, *, shortfall: Shortfall, limit: str
+        self,
+        project: Project,
+        plan: Plan,
+        trace: Trace,
+        loaded: LoadedTasks,
+        *,
+        missing_inputs: MissingInputs,
+        limit: str,
     ) -> None:
         self._loader, self._plan, self._trace, self._loaded, self._limit = project.loader, plan, trace, loaded, limit
-        self._doubts = doubts = Doubts(project, trace, shortfall, limit)
-        self._recorded_conditions = shortfall.conditions
+        self._doubts = doubts = Doubts(project, trace, missing_inputs, limit)
+        self._recorded_conditions = missing_inputs.conditions
         state = min((read.name for read in loaded.reads if read.kind == STATE), default="")
         self.missing_tasks = doubts.about_sources(loaded.reads) or (state and f"in an import, {state}")
         doubts.all_variables = doubts.all_variables or self.missing_tasks
@@ -113,21 +134,32 @@ class OpenTasks:
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)  # see `Trace`
         if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
             doubts.groups = doubts.groups or limit
+        self._doubt_unevaluated_tasks()
+        self._follow_run(project)
+
+    def _doubt_unevaluated_tasks(self) -> None:
+        """Doubt the variables that handlers and unreached tasks would set. An earlier run may have had them."""
         played = {task.play_id for task in self._evaluated}
-        for task in loaded.tasks:
-            if task in loaded.handlers:
+        for task in self._loaded.tasks:
+            if task in self._loaded.handlers:
                 self._pass_on([task], _ONLY_IF_NOTIFIED)
             elif task not in self._evaluated and task.play_id in played:
                 self._pass_on([task], _NOT_REACHED, may_load=False)
-        # In the order of the run, since a task can only cast doubt on what comes after it.
+
+    def _follow_run(self, project: Project) -> None:
+        """Add the plays and evaluations in the order of the run, since each casts doubt only on what comes after it."""
         plays = list(self._loader.plays.values())
-        for evaluation in (*trace.evaluations, None):
-            while plays and (evaluation is None or plays[0].id <= evaluation.task.play_id):
-                play = plays.pop(0)
-                pattern = project.reads.parts.get(("hosts", play.id), ())
-                self._add_play(play, pattern)
-            if evaluation is not None:
-                self._add(evaluation)
+
+        def add_next_play() -> None:
+            play = plays.pop(0)
+            self._add_play(play, project.reads.parts.get(("hosts", play.id), ()))
+
+        for evaluation in self._trace.evaluations:
+            while plays and plays[0].id <= evaluation.task.play_id:
+                add_next_play()
+            self._add(evaluation)
+        while plays:
+            add_next_play()
 
     def _add_play(self, play: Play, pattern: Iterable[Read]) -> None:
         """Doubt the hosts of `play` if its `pattern` is no evidence. Those that it misses also miss its variables."""
@@ -137,14 +169,15 @@ class OpenTasks:
             self._pass_on((task for task in self._loaded.tasks if task.play_id == play.id), doubt)
 
     def _may_regroup_elsewhere(self, task: Task) -> bool:
+        """Whether `task` could have changed the groups on a host that `--limit` leaves out."""
         return traits_of(task.resolved_action).regroups or (task.kind in _INCLUDES and task not in self._evaluated)
 
     def _add(self, evaluation: Evaluation) -> None:
         """Find the gap of `evaluation`, and pass it on to the variables and groups that the task sets or would set."""
         task, doubts = evaluation.task, self._doubts
         play = self._loader.plays[task.play_id]
-        setback = evaluation.setback or doubts.about(evaluation.vars_files, play)
-        doubt_about = partial(doubts.about, play=play, setback=setback, has_facts=evaluation.has_facts)
+        earlier_doubt = evaluation.earlier_doubt or doubts.about(evaluation.vars_files, play)
+        doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
         gap = self._gaps[evaluation] = self._gap_of(evaluation, doubt_about)
         self._earlier.add(task)
         if not gap:
@@ -244,7 +277,7 @@ class OpenTasks:
                     yield task, f"its host is not in the play, but {gap}", False
             elif task.role is None or _role_use(task) not in uses:  # a role that is listed twice runs once
                 include = self._loaded.include_of(task.address)
-                if include is None or include[1] in entered or was_cut_short:
+                if include is None or include.content in entered or was_cut_short:
                     yield task, _NOT_REACHED, False
 
     def _gap_of_run_once(self, task: Task) -> str:
@@ -267,6 +300,7 @@ class OpenTasks:
         return self._included[task]
 
     def _load(self, include: Task) -> list[Task] | None:
+        """Return the tasks that `include` would load, or None if its name is a template or it cannot be loaded."""
         args = include.args
         name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
         options = {key: args[key] for key in ("tasks_from",) if key in args}
@@ -281,11 +315,13 @@ class OpenTasks:
 
 
 def _loads_any_name(task: Task) -> bool:
+    """Whether `task` sets variables whose names cannot be told from its text, as `include_vars` does."""
     is_loader = traits_of(task.resolved_action).layer in ("set_facts", "include_vars")
     return is_loader and task.kind not in _INCLUDES and sets_any_name(task)
 
 
 def _role_use(task: Task) -> Any:
+    """Return a value that is equal for the copies of one task in a role that its play lists twice."""
     return task.role and (task.play_id, task.origin, task.role.identity, task.include_params and task.address)
 
 

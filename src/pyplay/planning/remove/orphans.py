@@ -1,4 +1,11 @@
-"""Gather the evidence about the claims that a plan does not renew. `evidence.judge` decides which have ended."""
+"""Find the *orphans* on one machine or server: the recorded resources that no task asks for any more.
+
+The ledger has a *claim* for each task and resource. If the plan has the same task with the same resource, it *renews*
+the claim, and nothing is to be decided. For any other claim, this module asks `possible_owners` whether a skipped task
+may still want the resource, and `coverage` what has become of its own task. `evidence.judge` then decides.
+
+It also collects what the plan still manages or uses there, since an orphan stays while something needs it.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +16,7 @@ from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE
 from pyplay.planning.remove.dispositions import PlannedResources
 from pyplay.planning.remove.evidence import Evidence, Judgement, judge
-from pyplay.planning.remove.suspects import Suspects
+from pyplay.planning.remove.possible_owners import PossibleOwners
 from pyplay.planning.remove.uses import Uses
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import stable_address
@@ -33,7 +40,7 @@ class ScopeView:
         self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[LedgerEntry]
     ) -> None:
         self._coverage, self._entries, self.stack = coverage, entries, coverage.stack
-        self.suspects = Suspects(coverage, entries)
+        self.owners = PossibleOwners(coverage, entries)
         self._addresses: dict[str, set[str]] = {}  # by host
         self._protected_elsewhere: dict[tuple[Key, str, str], bool] = {}
         self._hosts = tuple(hosts)
@@ -86,8 +93,8 @@ class ScopeView:
             wanted.resources[resource.id] = resource
             if traits_of(step.action).whole_file and read_boolean((step.arguments or {}).get("force")) is not False:
                 wanted.whole.add(resource.id.identity)
-        for entry in self._entries if replacing else ():
-            if any(stable_address(claim.address) in replacing for claim in entry.claims):
+        for entry in self._entries:
+            if replacing and any(stable_address(claim.address) in replacing for claim in entry.claims):
                 wanted.used.pop(entry.key.id, None)
         return wanted
 
@@ -106,6 +113,7 @@ class ScopeView:
         coverage, name = self._coverage, entry.key.id
         if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._planned_claims:
             return None
+        # It cannot be decrypted, a background job may still be changing it, or its host is not part of this plan.
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
         has_lost_rule = claim.lifecycle.get(RULE) and name not in self._with_protect_rule
@@ -121,11 +129,11 @@ class ScopeView:
         return judgement
 
     def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
-        coverage, gap = self._coverage, self.suspects.gap(entry, claim)
+        coverage, gap = self._coverage, self.owners.gap(entry, claim)
         if self.manages(entry):  # the resource stays, whatever becomes of this claim
             return coverage.evidence(entry, claim, gap)
         evidence = coverage.evidence(entry, claim, gap or coverage.other_address(entry, claim))
-        # With a record, `suspects` follows a task into its renamed play. Without one, it would look deleted.
+        # With a record, `possible_owners` follows a task into its renamed play. Without one, it would look deleted.
         if not evidence.has_record and coverage.is_in_renamed_play(claim):
             return evidence._replace(task_exists=True)
         return evidence
@@ -138,9 +146,10 @@ class ScopeView:
     def is_complete(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the task that renews `claim` is known to ask for all that the user wants of the resource."""
         has_record = self._coverage.records.of(entry, claim) is not None
-        return has_record and not self.suspects.gap(entry, claim) and not self._coverage.newer_checkout(entry, claim)
+        return has_record and not self.owners.gap(entry, claim) and not self._coverage.newer_checkout(entry, claim)
 
     def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""
         if (key := (entry.key, claim.stack, claim.host)) not in self._protected_elsewhere:
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
             self._protected_elsewhere[key] = any(other.present and not other.lifecycle.get(RULE) for other in others)

@@ -1,4 +1,9 @@
-"""Update a plan and the ledger with the outcomes that hosts report for removals."""
+"""Update a plan and the ledger with the outcomes that hosts report for removals.
+
+The ledger can only propose a removal; the host knows whether it is possible. It answers twice. The answer to the trial
+in check mode corrects the plan (`apply_probe`): a file that somebody has edited is left in place, for example. The
+answer to the real call decides what the ledger holds afterwards (`batch_of`).
+"""
 
 from __future__ import annotations
 
@@ -14,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
 
-def users_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
+def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
     """Return the keys of the resources that, according to the host, still need the resource of `removal`."""
     kinds = removal.neighbours.kinds
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
@@ -30,10 +35,10 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     if outcome.status is Status.GONE:
         reason = "it is already gone" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
         return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)
-    for key in users_named(removal, outcome):
-        user = entries.get(key)
-        if user is not None and user.claims:
-            return hand_over(removal, user.key.id, user.claims[0].stack, outcome.reason)
+    for key in dependents_named(removal, outcome):
+        dependent = entries.get(key)
+        if dependent is not None and dependent.claims:
+            return hand_over(removal, dependent.key.id, dependent.claims[0].stack, outcome.reason)
         if key.id in removal.neighbours:  # managed by a new task, so not in the ledger yet
             return hand_over(removal, key.id, "", outcome.reason)
     return replace(
@@ -78,6 +83,7 @@ def batch_of(
     """
     after: dict[Key, LedgerEntry] = {}
     for removal, outcome in completed:
+        # Removing a line changes its file's digest. The file's own entry must follow, or that would show as drift.
         if outcome.edited:
             path, old, new = outcome.edited
             key = Key(removal.key.scope, "path", path)

@@ -1,6 +1,10 @@
-"""Find the orphans of a plan, and remove them after the tasks of its apply have run.
+"""`--prune`: find the *orphans*, the recorded resources that no task asks for any more, and remove them.
 
-Every plan lists its orphans, but they are removed only with `--prune`.
+`with_removals` runs at the end of planning. Every plan lists its orphans, and with `--prune` their removals are also
+tried on the hosts in check mode. A plan that has not seen the whole playbook, as with `--tags`, has none.
+
+`prune` runs after the tasks of the apply, and only if they have succeeded: a renamed file must not go before its
+successor is there. It checks each orphan against the ledger again, since an undecided task may have claimed it.
 """
 
 from __future__ import annotations
@@ -78,6 +82,7 @@ def with_removals(
 
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
+    """Return `plan` with `orphans` and its replacements. Their removals are probed together, since they interact."""
     project = remover.project
     if not any(plan.replacements) and not any(map(asks_for_replacement, project.loader.tasks.values())):
         return replace(plan, orphans=_probe_removals(remover, orphans, ())[0])
@@ -135,7 +140,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         )
         staying = list[Removal]()
         for kept in _unproven(view, entries) if prunes else ():
-            if (name := view.suspects.undecided_task(kept.entry, kept.claim)) is None:
+            if (name := view.owners.undecided_task(kept.entry, kept.claim)) is None:
                 staying.append(kept)
             elif kept.entry.ownership is not Ownership.OBSERVED:
                 undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept

@@ -4,6 +4,8 @@ Some resources, such as files, are handled *directly* by pyplay's own undo modul
 call. Any other resource is undone by the module that manages it (see `by_module`).
 
 This code runs in a worker as a *direct call*, a series of module calls without a playbook (see `direct_calls`).
+
+A real run stops at the first resource that is not removed, because that one may need those that come after it.
 """
 
 from __future__ import annotations
@@ -126,6 +128,7 @@ class RemovalCall:
         if removal.disposition is Disposition.REMOVE and not kind_of(removal.key.kind).is_part:
             # For a path, the host checks that it belongs to the user who claims to have created it.
             return claim.route if is_path or not _other_creator(removal, kept) else None
+        # Restoring writes recorded data. Collect the users who could have chosen that data.
         users = set(kept.get("users", ()))
         if removal.entry.kept not in ("", *removal.kept):  # `undo` uses attributes that earlier runs have recorded
             earlier = json.loads(self._ledger.content(removal.entry.kept) or "{}")
@@ -135,6 +138,7 @@ class RemovalCall:
             users.update(kept["owners"])
         if users <= _users_in_control(claim):
             return claim.route
+        # If all of it comes from the file's owner, the file is restored with that user's own rights.
         user = cast("str | None", kept.get("first_user"))
         if is_path and users == {user} and (removal.entry.attributes or {}).get("owner") == user:
             return next((each.route for each in removal.claims if each.limited_user == user), None)

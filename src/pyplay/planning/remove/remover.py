@@ -1,6 +1,10 @@
-"""Probe removals on their hosts, carry them out, and record them in the ledger.
+"""The controller's side of removals, which prune, destroy, undo and replacements share.
 
-No playbook runs for this. The module calls come from the ledger, and are made through `planning.record.direct_calls`.
+A command first has its removals tried on the hosts in check mode (`Remover.probe`), so that the user approves what will
+really happen. `Remover.carry_out` then makes them, and records them in the ledger and the history.
+
+No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
+in `removal_calls`.
 """
 
 from __future__ import annotations
@@ -25,7 +29,7 @@ from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, 
 from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.outcomes import apply_probe, batch_of, users_named, without_claims
+from pyplay.planning.remove.outcomes import apply_probe, batch_of, dependents_named, without_claims
 from pyplay.planning.remove.rules import rule_of
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.report.shown import one_line
@@ -182,17 +186,19 @@ class Remover:
             outcomes.update(zip((removal.key for removal in requested), answers, strict=False))
 
         self._direct_call(removals, on_outcomes, check=True, diff=diff)
-        users_by_key = {
-            removal.key: users_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
+        # A host may answer that another resource needs this one, as with packages. If that one stays in the ledger,
+        # this one is kept for its sake, and can go with it later.
+        dependents_by_key = {
+            removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
         }
         leaving = {
             removal.key
             for removal in removals
             if (removal.changes or removal.disposition is Disposition.FORGET)
-            and not any(user.id in removal.neighbours for user in users_by_key.get(removal.key, ()))
+            and not any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
         }
-        users = {user for named_users in users_by_key.values() for user in named_users} - leaving
-        staying = self.ledger.find(list(users)) if users else {}
+        dependents = {dependent for named in dependents_by_key.values() for dependent in named} - leaving
+        staying = self.ledger.find(list(dependents)) if dependents else {}
         return tuple(
             apply_probe(removal, outcomes[removal.key], staying) if removal.changes else removal for removal in removals
         )
@@ -230,7 +236,8 @@ class Remover:
             update(self.ledger, partial(self._batch, scope, completed))
             for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
                 self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.disposition] += 1
-                self.done += [removal] if removal.changes and outcome.status is Status.DONE else []
+                if removal.changes and outcome.status is Status.DONE:
+                    self.done.append(removal)
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
         return batch_of(self.ledger.entries(scope), completed, self._settle)

@@ -2,6 +2,10 @@
 
 A resource is *replaced*, instead of updated, for one of three reasons: a lifecycle rule asks for it, its identity has
 changed, or its last change failed. A plan without replacements does not import this module.
+
+Workers only note that a step asks for a replacement. What may go depends on all steps of the host, so the controller
+decides that afterwards, with the rules in `replacements`. The removals are then tried in check mode, and
+`apply_probe_results` withdraws a replacement whose old resource has to stay.
 """
 
 from __future__ import annotations

@@ -1,6 +1,10 @@
-"""`destroy` and `undo`: choose removals from the ledger, probe the hosts, get approval, and remove.
+"""The commands `pyplay destroy`, which reverts all that a playbook manages, and `pyplay undo`, which reverts one run.
 
-`plan --destroy` makes a plan of the same removals, without steps.
+Both work from the ledger, in the same steps: lock the hosts, choose the removals, try them in check mode, show them,
+get approval, and carry them out. The locks are held throughout, so no apply comes between the preview and the removal.
+
+`plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to go on if
+they differ.
 """
 
 from __future__ import annotations
@@ -25,11 +29,11 @@ from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import PlannedResources, decide, describe
 from pyplay.planning.remove.notifying import naming_handlers
-from pyplay.planning.remove.ordering import edges_of, in_reverse
 from pyplay.planning.remove.remover import FAILED, Remover
-from pyplay.planning.remove.runs import RunUndo, check_can_be_undone, check_own_run, find_run
 from pyplay.planning.remove.selection import Selection
 from pyplay.planning.remove.stack_notes import stack_notes
+from pyplay.planning.remove.task_order import edges_of, in_reverse
+from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_own_run, find_run
 from pyplay.planning.remove.unfinished import settle_applies, unsettled
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
@@ -90,6 +94,7 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
     selection = Selection(ledger, stack, project.request.only)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `claim` ends. Its `prevent_destroy` stays in force if the resource is `shared` with another stack."""
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
         return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
 
@@ -111,9 +116,10 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
 def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
     """Raise LedgerError if the ledger knows nothing of `stack`. A job that destroys the wrong name must not pass."""
     check_workspace(ledger)
-    if ledger.scopes(stack) or stack in (
-        known := sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)})
-    ):
+    if ledger.scopes(stack):
+        return
+    known = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)})
+    if stack in known:  # it has been destroyed already, or manages nothing
         return
     joint = next((name for name in known if set(name.split("+")) & set(stack.split("+"))), None)
     hint = f"it was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, known)
@@ -317,9 +323,8 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
             current = with_actions(remover.probe(remover.spare_shared(decided)))
             _refuse(_differences(plan.orphans.removals, current))
             _refuse(outdated_removals(plan, ledger))
-            return _carry_out_destroy(remover, plan.orphans.removals, basis.stack) or _report_unsettled(
-                remover, basis.stack
-            )
+            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack)
+            return code or _report_unsettled(remover, basis.stack)
 
 
 def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:

@@ -1,4 +1,9 @@
-"""Find the `undo` table, which says how to remove or restore a resource that the ledger records."""
+"""Find the `undo` table, which says how to remove or restore a resource that the ledger records.
+
+An example is `{remove: {state: absent}}`. A built-in module has its table in its `OPTIONS`, and a third-party module in
+a `resources.yml`. Paths need none, since pyplay reverts them itself. pyplay never guesses a table: without one, the
+resource stays on its host.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""`pyplay destroy --only`, with which the user removes what a prune has kept."""
+"""`pyplay destroy --only KEY`, which reverts single resources.
+
+A prune keeps a resource whenever it is in doubt, so the user needs a way to say "this one may go". `removal_command`
+writes the command that the prune prints for that, and `Selection` restricts the destroy to what it names.
+"""
 
 from __future__ import annotations
 
@@ -68,12 +72,20 @@ def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
     Of `-e`, only files are repeated, because a value may be a password.
     """
     words = ["pyplay", "destroy", *request.playbooks]
-    for name in (*_REPEATED_OPTIONS, *_VALUE_OPTIONS, *_FLAGS):
-        option, given = "--" + name.replace("_", "-"), getattr(request, name)
-        for value in filter(None, given if name in _REPEATED_OPTIONS else [given]):
-            words += [option] if name in _FLAGS else [option, value]
+    for name in _REPEATED_OPTIONS:
+        for value in filter(None, getattr(request, name)):
+            words += [_option(name), value]
+    for name in _VALUE_OPTIONS:
+        if value := getattr(request, name):
+            words += [_option(name), value]
+    words += [_option(name) for name in _FLAGS if getattr(request, name)]
     for value in request.extra_vars:
-        words += ["-e", value] if value.startswith("@") else []
+        if value.startswith("@"):
+            words += ["-e", value]
     for entry in entries:
         words += ["--only", str(entry.shown)]
     return shlex.join(words)
+
+
+def _option(field: str) -> str:
+    return "--" + field.replace("_", "-")

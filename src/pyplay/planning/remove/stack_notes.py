@@ -1,4 +1,8 @@
-"""Explain why a prune or a destroy leaves resources alone that belong to another stack, and what to do about it."""
+"""Explain why a prune or a destroy leaves resources alone that belong to another stack, and what to do about it.
+
+A *stack* is one playbook's share of the ledger, and is named after the playbook's file. So after `site.yml` is renamed
+to `web.yml`, the old stack still holds every resource, and `destroy web.yml` would remove nothing without saying why.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The record of which tasks a plan has evaluated on each host. Steps cannot tell that: a skipped task has none."""
+"""Note during planning which tasks were evaluated on each host, how that went, and what they read.
+
+A prune must tell a task that the user has switched off from one that was never reached. The plan's steps cannot,
+because neither has a step. So the planner also passes each result to a `Trace`, which `open_tasks` reads afterwards.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,7 @@ class Evaluation(NamedTuple):
         is_skipped: Whether the task was skipped entirely.
         reads: What the task has read.
         vars_files: What was read to find the play's `vars_files`.
-        setback: An earlier event that may have left the host's variables incomplete, such as a rescued failure.
+        earlier_doubt: An earlier event that may have left the host's variables incomplete, such as a rescued failure.
         has_facts: Whether the host's facts had been gathered.
     """
 
@@ -38,7 +42,7 @@ class Evaluation(NamedTuple):
     is_skipped: bool = False
     reads: TaskReads = NO_READS
     vars_files: frozenset[Read] = frozenset()
-    setback: str = ""
+    earlier_doubt: str = ""
     has_facts: bool = False
 
 
@@ -85,7 +89,7 @@ class Trace:
         parts = (("vars_files", evaluation.task.play_id, name) for name in ("", host))
         evaluation = evaluation._replace(
             vars_files=frozenset(read for part in parts for read in self._controller_reads.get(part, ())),
-            setback=self.failures.get(host, ""),
+            earlier_doubt=self.failures.get(host, ""),
             has_facts="ansible_os_family" in self._store.facts(host),
         )
         self.by_host[host][evaluation.task.address] = self.evaluations.setdefault(evaluation, evaluation)

@@ -2,6 +2,9 @@
 
 An apply records a change as an *intent* before it makes it. While it runs, or while its host cannot be asked, the
 resource has no entry. A command that looked only at entries would report that nothing is left.
+
+So both commands first wait for running applies, and ask the hosts what interrupted ones have done. They name whatever
+is still unknown, and fail.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Find the resources that a task relies on without managing them, such as the directory in which a command runs."""
+"""Find the resources that a task relies on without managing them, such as the directory in which a command runs.
+
+Say that the task which made `/srv/app` is deleted, but a command still has `chdir: /srv/app`. No task manages the
+directory any more, yet pruning it would break the next run. So a prune keeps what is found here.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +66,7 @@ class Uses:
 
 
 def _sources(step: Step) -> Iterator[str]:
+    """Yield the paths on the host that the resources of `step` are made from, or that its `creates` looks for."""
     creates = (step.arguments or {}).get("creates")
     for resource in step.resources:
         is_needed = creates if resource.change is Change.READ else resource.after is not None

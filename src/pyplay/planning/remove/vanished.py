@@ -1,8 +1,11 @@
-"""Compare what a plan has read with what was read when a claim was last renewed.
+"""Find the inputs that an earlier apply had and this plan lacks, so that a prune does not take that for a decision.
 
-A source has *vanished* if it answered then, and is still asked for but absent now: a forgotten `-e`, an unset
-environment variable, a missing file or group. What the playbook makes of its absence is not the user's decision. A
-source that is still there and now says something else is such a decision, and so is a file that git shows as deleted.
+Say that `loop: "{{ sites | default([]) }}"` was applied with `-e sites=…`, and the option is now forgotten. The loop is
+empty, but nobody wants the sites gone. The ledger has a record of what that apply read, and from which source.
+
+A source has *vanished* if it answered then, and is still asked for but absent now: an option, an environment variable,
+a file or a group. A source that is still there and says something else is the user's decision. So is a file that git
+shows as deleted.
 
 Nobody sees which inputs an inventory script lacks. So a variable that it no longer returns has vanished, and so has a
 group that it returns without hosts.
@@ -43,11 +46,11 @@ _MUST_EXIST = {
 """What is missed even if it was not read before, since its name may have been mistyped in the playbook."""
 
 
-class Shortfall(NamedTuple):
-    """How the inputs of a plan fall short of those of a claim. Claims with equal values share their `OpenTasks`.
+class MissingInputs(NamedTuple):
+    """What a plan lacks of the inputs of an earlier apply. Claims with equal values share their `OpenTasks`.
 
     Attributes:
-        inventory: How the inventory's sources do, or "".
+        inventory: A phrase about a missing inventory source, or "".
         reads: The reads of the plan that are no evidence, each with the reason.
         conditions: See `ReadRecord`.
     """
@@ -57,7 +60,7 @@ class Shortfall(NamedTuple):
     conditions: frozenset[tuple[str, Read]] = frozenset()
 
 
-class Comparison:
+class InputComparison:
     """Compares the reads of a plan, which are in `trace`, with records."""
 
     def __init__(self, project: Project, ledger: Ledger, trace: Trace, git: Git) -> None:
@@ -75,8 +78,8 @@ class Comparison:
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
         self._extra_files = {portable(read, project, self._root).name for read in options}
 
-    def shortfall(self, record: ReadRecord | None, inventory_sources: str) -> Shortfall:
-        """Return the shortfall for a claim with this `record`, whose `Claim.sources` is `inventory_sources`."""
+    def missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
+        """Return what is missing for a claim with this `record`, whose `Claim.sources` is `inventory_sources`."""
         commit = self._git.counterpart(record.checkout) if record else ""
         then = defaultdict[tuple[str, str], set[str]](set)
         for kind, name, source in record.reads if record else ():
@@ -93,7 +96,7 @@ class Comparison:
             self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
         )
         conditions = record.conditions if record else frozenset[tuple[str, Read]]()
-        return Shortfall(inventory, frozenset((self._state | doubts).items()), conditions)
+        return MissingInputs(inventory, frozenset((self._state | doubts).items()), conditions)
 
     def _doubt(self, now: Read, then: Mapping[tuple[str, str], set[str]], commit: str) -> str:
         """Return which source of the read `now` has vanished, or "". `then` has the earlier sources of each name."""

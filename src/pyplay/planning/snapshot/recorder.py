@@ -1,7 +1,10 @@
 """Record what a plan reads on the controller, such as files and environment variables, for its apply.
 
 `Recorder` is installed in `source/inputs.py`, through which all these reads go. It performs each read only once.
-`replay_keys.py` explains `LIVE` and `NESTED`.
+If a template is edited after the review, the apply still gets the text that was recorded here (see `replay`).
+
+Credentials must not be stored, so they are read under the replay key `LIVE`, and only their names are noted.
+`replay_keys.py` explains that key and `NESTED`.
 """
 
 # ruff: noqa: PTH109  # paths stay as users wrote them

@@ -2,6 +2,8 @@
 
 `Replay` is installed in `source/inputs.py`, through which all these reads go. Files that the apply itself writes are
 the exception, and are read from disk. `replay_keys.py` explains `LIVE` and `NESTED`.
+
+So a template that is edited after the review does not reach a host, but a file that one task fetches reaches the next.
 """
 
 # ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH208  # paths stay as users wrote them
@@ -69,6 +71,7 @@ class Replay(SnapshotView):
             return record
         if not self._writes_here:
             raise _stale_error(path)
+        # List what the plan saw, with only the apply's own additions and deletions.
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
             before, now = self._names[path], _names(path)
             changed_names = {name for name in now if self._is_changed_by_apply(os.path.join(path, name))}

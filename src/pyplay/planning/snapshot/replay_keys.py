@@ -1,5 +1,7 @@
 """Give each varying read a key, so that an apply gets the same value that the plan got at the same point.
 
+If the plan has shown a cron job at the minute `{{ 60 | random }}`, the apply must write that same minute.
+
 A *question* is a read whose result can differ each time, such as a random number or a lookup. A *replay key* is one
 attempt at a task or loop item on a host. The key of an answer combines four things:
 

@@ -2,6 +2,10 @@
 
 A *record* is the stored result of one read. If a read has a record, it is answered from that record. `replay_keys.py`
 explains questions, answers and replay keys.
+
+All that must be the same on both sides is here: the key of each read, and what is never recorded. The subclasses differ
+in what they do when a record is missing. A plan reads and stores the value, and an apply decides whether it may read
+it.
 """
 
 # ruff: noqa: PTH118, PTH120  # paths stay as users wrote them

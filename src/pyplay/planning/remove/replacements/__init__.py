@@ -1,10 +1,10 @@
 """Decide which resources a plan replaces, and what it must remove to do so. See `docs/guides/lifecycle.md`.
 
-There are two cases:
+It decides from a host's planned steps and the ledger's entries. There are two cases:
 
-- A *forced* replacement (`choosing.Renewals`) recreates a resource under the same name. It happens if the resource is
-  tainted, or if `replace_triggered_by` fires. It is allowed only if later steps recreate everything that is removed
+- A *forced* replacement recreates a resource under the same name. It happens if the resource's last change failed, with
+  `--replace`, or if `replace_triggered_by` fires. It is allowed only if later steps recreate everything that is removed
   along with the resource.
-- A task now names a different resource, for example after `dest` was edited (`choosing.Successors`). The old resource
-  is removed only if it is an orphan.
+- A task now names a different resource, for example after `dest` was edited. The old resource is removed only if it is
+  an orphan, which no task manages any more.
 """

@@ -1,4 +1,12 @@
-"""Choose the replacement, if any, for each step of one host. The package docstring explains the two kinds."""
+"""Choose, for each step of one host, which old resources are removed to make way for its new ones.
+
+`ForcedReplacements` handles a resource that is recreated under the same name, as with `--replace`. Removing a
+directory takes the files in it, too. So that is allowed only if later steps create all of them again. Otherwise the
+step is just applied again, with a note that says why.
+
+`Successors` handles a task that now names another resource, as when `dest: /srv/v1` becomes `dest: /srv/v2`. The old
+one is removed only if a prune could remove it, and if the task is certain to be the one that made it.
+"""
 
 from __future__ import annotations
 
@@ -62,12 +70,12 @@ def choose_replacements(
     `chosen_removals` collects the resources to be removed, so that no two steps remove the same one.
     """
     successors = Successors(inputs, host, steps, chosen_removals)
-    renewals = Renewals(inputs, host, steps, chosen_removals)
+    forced = ForcedReplacements(inputs, host, steps, chosen_removals)
     for number, step in enumerate(steps):
         chosen = step.replacement
         if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
             scope = key_of(host, step, step.managed[0]).scope
-            chosen = chosen and renewals.replacement(number, scope, chosen)
+            chosen = chosen and forced.replacement(number, scope, chosen)
             if chosen is None or not chosen.removes_first:
                 chosen = _combine(chosen, successors.replacement(number, scope))
         if chosen is not None:
@@ -88,7 +96,7 @@ def downgrade_to_reapply(replacement: Replacement, why: str) -> Replacement:
     return replace(replacement, change=Change.UPDATE, removals=(), notes=notes)
 
 
-class Renewals:
+class ForcedReplacements:
     """Decides the forced replacements among the steps of one host.
 
     `chosen_removals` holds the resources that other replacements already remove. Steps are identified by their index,
@@ -203,11 +211,11 @@ class Successors:
         removals = [item for name, item in orphans.items() if name in extent]
         keys = {item.key for item in removed}
         removals += [_forget(item) for item in leaving if item.key not in keys]
-        users = [item for name, item in orphans.items() if name not in extent and _needs_one_of(item, extent)]
-        if unrelated := next((item for item in users if item.claim.claimant not in self._claimant_counts), None):
+        dependents = [item for name, item in orphans.items() if name not in extent and _needs_one_of(item, extent)]
+        if unrelated := next((item for item in dependents if item.claim.claimant not in self._claimant_counts), None):
             note = f"nothing is replaced: the orphan {describe(unrelated.entry)} needs the old one"
             return Replacement(notes=(note,))
-        if why := self._reason_to_remove_last(number, removals, users):
+        if why := self._reason_to_remove_last(number, removals, dependents):
             notes.append(f"the old one is removed last: {why}")
         change = Change.CREATE_THEN_REMOVE if create_first or why or not removed else Change.REPLACE
         own = tuple(item for item in removals if item.key not in self._chosen_removals)
@@ -218,7 +226,7 @@ class Successors:
             notes=tuple(notes),
         )
 
-    def _reason_to_remove_last(self, number: int, removals: Sequence[Removal], users: Sequence[Removal]) -> str:
+    def _reason_to_remove_last(self, number: int, removals: Sequence[Removal], dependents: Sequence[Removal]) -> str:
         """Return why `removals` must wait until all tasks have run, or "".
 
         If the task itself has `create_before_destroy`, no reason is needed, and the result is "".
@@ -232,7 +240,7 @@ class Successors:
         for later in self._steps[number:]:
             if isinstance(source := (later.arguments or {}).get("src"), str) and source.rstrip("/") in paths:
                 return f"'{later.name}' reads it"
-        if any(item.key.kind == "user" for item in removals) and any(not item.changes for item in users):
+        if any(item.key.kind == "user" for item in removals) and any(not item.changes for item in dependents):
             return "the new user could get its uid, and so own the files that it leaves behind"
         for removal in () if CREATE_FIRST in step.lifecycle else removals:
             if any(claim.lifecycle.get(CREATE_FIRST) and claim.address != step.address for claim in removal.claims):
@@ -258,6 +266,7 @@ class Successors:
         return new, [item for item in old if item.key.id in outer]
 
     def _reason_to_keep(self, number: int, orphan: Removal | None) -> str:
+        """Return why step `number` must not remove its old resource, or "". `orphan` is what a prune would do to it."""
         step = self._steps[number]
         if orphan is None:
             return "this plan cannot rule out that a task manages it"

@@ -1,4 +1,8 @@
-"""Find the resources that are removed together with a replaced one."""
+"""Find the resources that are removed together with a replaced one.
+
+Replacing the directory `/srv/app` also takes `/srv/app/config`, and the lines that other tasks keep in that file. All
+these are its *extent*. A plan must list them, and must know that later tasks will find them gone.
+"""
 
 from __future__ import annotations
 
@@ -56,6 +60,7 @@ def _is_inside(identity: str, paths: Collection[str]) -> bool:
 
 
 def _prefixes(identity: str) -> Iterable[str]:
+    """Yield what may contain a resource: `/etc` and `/etc/hosts` for the line `/etc/hosts#…`."""
     return (identity[:end] for end, character in enumerate(identity) if character in "/#")
 
 

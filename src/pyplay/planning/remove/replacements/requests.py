@@ -1,4 +1,8 @@
-"""`--replace`: the recorded resources that the user wants removed and created again."""
+"""`--replace`: the recorded resources that the user wants removed and created again.
+
+The option takes a ledger key, such as `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
+planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,9 @@ def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict
     keys = {address: set["Key"]() for address in addresses}
     for entry in (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values()):
         claims = [claim for claim in entry.claims if claim.stack == stack and claim.present and not claim.implied]
-        for address in addresses if claims else ():
+        if not claims:
+            continue
+        for address in addresses:
             if matches(entry, [address]) or any(_names(address, claim) for claim in claims):
                 keys[address].add(entry.key)
     for address in (address for address in addresses if not keys[address]):

@@ -2,6 +2,9 @@
 
 With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed last,
 too.
+
+Say that a server has the rule, and both it and its network are replaced. The old server lives until the end of the
+apply, so the old network must, too.
 """
 
 from __future__ import annotations
@@ -32,6 +35,7 @@ def spread(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
     Given a task's address, `needed_tasks` returns the addresses of the tasks that it names or whose results it reads.
     """
     needs = _needs(steps, needed_tasks)
+    # A breadth-first search from the steps that have the rule. The chain that leads to a step is kept for errors.
     chains = {number: (step,) for number, step in enumerate(steps) if step.lifecycle.get(CREATE_FIRST)}
     result, pending = list(steps), list[tuple[int, tuple[Step, ...]]](chains.items())
     seen = set(chains)

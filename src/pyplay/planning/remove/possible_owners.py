@@ -1,15 +1,19 @@
-"""Find the *suspects* of a claim: the open tasks that may still want its resource.
+"""Find the tasks that may still want a recorded resource, although the plan does not list it. A prune keeps it then.
 
-The claim's own task is one, if it is open. But tasks have no lasting identity, and a skipped task names no resource.
-So a task that looks deleted may have been renamed, and any new open task that could write the resource is a suspect,
-too. A wrong suspicion only keeps a resource.
+The candidates are the *open* tasks, whose evaluation proves nothing (see `open_tasks`). The task that made the resource
+is a possible owner if it is open. But another task can be one, too. Say that "Copy key" wrote `/etc/app/key`, and is
+then renamed to "Install key". It has `when: not key.stat.exists`, so it is skipped and names no resource. The old task
+looks deleted, and its file looks like an orphan.
+
+So an open task also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits the
+resource. A wrong guess only keeps a resource.
 """
 
 from __future__ import annotations
 
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.planning.remove.dispositions import FUTURE_RUN
 from pyplay.planning.remove.evidence import UNDECIDED
@@ -30,39 +34,46 @@ if TYPE_CHECKING:
 
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
-_Suspect = tuple[bool, str, str]  # whether it may be another task than the claim's, its name, and its gap
 _NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
 _MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
 
 
-class Suspects:
-    """Finds the suspects of the claims among `entries`, which are those of one scope."""
+class _Owner(NamedTuple):
+    """A possible owner. The claim's own task sorts first. `gap` says why the task is open."""
+
+    is_other_task: bool
+    name: str
+    gap: str
+
+
+class PossibleOwners:
+    """Finds the possible owners of the resources in `entries`, which are those of one machine or server."""
 
     def __init__(self, coverage: PlanCoverage, entries: Collection[LedgerEntry]) -> None:
         self._coverage, self._entries = coverage, entries
-        self._suspects: dict[tuple[object, ...], _Index] = {}
+        self._owners: dict[tuple[object, ...], _Index] = {}
 
     def gap(self, entry: LedgerEntry, claim: Claim) -> str:
         """Return what is missing about the open task that is most likely that of `claim`, or "" if none may be."""
-        if (suspect := self._likeliest(entry, claim)) is None:
+        if (owner := self._likeliest(entry, claim)) is None:
             return ""
-        is_other, name, gap = suspect
+        is_other, name, gap = owner
         return f"the task '{name}' may {'manage' if is_other else 'still want'} it; {gap}"
 
     def undecided_task(self, entry: LedgerEntry, claim: Claim) -> str | None:
         """Return the name of the open task that is most likely that of `claim`, if the plan leaves it undecided."""
-        _, name, gap = self._likeliest(entry, claim) or (False, "", "")
-        return name if gap == UNDECIDED else None
+        owner = self._likeliest(entry, claim)
+        return owner.name if owner is not None and owner.gap == UNDECIDED else None
 
-    def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Suspect | None:
+    def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         record = self._coverage.records.of(entry, claim)
-        suspects = self._suspects_for(claim, record)
-        candidates = suspects.matching(entry.key.identity)
-        for suspect, reads in suspects.unless_item_is_gone:
+        owners = self._owners_for(claim, record)
+        candidates = owners.matching(entry.key.identity)
+        for owner, reads in owners.unless_item_is_gone:
             if record is None or not self._has_lost_its_item(claim, record, reads.item_keys):
-                candidates.add(suspect)
+                candidates.add(owner)
         if entry.key.scope != claim.machine and "name" in (attributes := entry.attributes or {}):
-            candidates |= suspects.matching(str(attributes["name"]))  # a cloud's id does not contain the name
+            candidates |= owners.matching(str(attributes["name"]))  # a cloud's id does not contain the name
         return min(candidates, default=None)
 
     def _has_lost_its_item(self, claim: Claim, record: ReadRecord, item_keys: Collection[str] | None) -> bool:
@@ -105,25 +116,26 @@ class Suspects:
             SEPARATOR.join(steps[:end]) not in self._coverage.loaded.addresses for end in (includes[-1], len(steps))
         )
 
-    def _suspects_for(self, claim: Claim, record: ReadRecord | None) -> _Index:
+    def _owners_for(self, claim: Claim, record: ReadRecord | None) -> _Index:
         """Return the open tasks that may be the task of `claim`, even if that has been renamed or moved since."""
         key = claim.host, stable_address(claim.address), claim.action, claim.sources, claim.run, record
-        if key not in self._suspects:
-            suspects = self._suspects[key] = _Index()
+        if key not in self._owners:
+            owners = self._owners[key] = _Index()
             for task in self._coverage.open_tasks(record, claim.sources).of(claim.host):
-                self._add_suspect(suspects, task, claim, record)
-        return self._suspects[key]
+                self._add_owner(owners, task, claim, record)
+        return self._owners[key]
 
-    def _add_suspect(self, suspects: _Index, task: OpenTask, claim: Claim, record: ReadRecord | None) -> None:
-        """Add `task` to `suspects` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
+    def _add_owner(self, owners: _Index, task: OpenTask, claim: Claim, record: ReadRecord | None) -> None:
+        """Add `task` to `owners` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
         step = task.step
         is_own = _is_in(stable_address(claim.address), stable_address(step.address))
         if is_own and task.is_settled_inside:
             include = self._coverage.loaded.include_of(claim.address)
-            is_own = include is None or include[1] not in self._coverage.reached(claim.host)[1]
-        suspect = not is_own, step.title or step.name, task.gap
+            _, entered = self._coverage.reached(claim.host)
+            is_own = include is None or include.content not in entered
+        owner = _Owner(not is_own, step.title or step.name, task.gap)
         if is_own and task.settled_loop is not None:
-            suspects.unless_item_is_gone.add((suspect, task.settled_loop))
+            owners.unless_item_is_gone.add((owner, task.settled_loop))
             return
         if (
             step.open_ended
@@ -131,7 +143,7 @@ class Suspects:
             or (task.is_unread and self._has_lost_its_include(claim))
             or (claim.handler and step.handler and step.action == claim.action)
         ):
-            suspects.always.add(suspect)
+            owners.always.add(owner)
             return
         rows = traits_of(step.action), traits_of(claim.action)
         is_similar = step.action == claim.action or all(row.whole_file or row.downloads_file for row in rows)
@@ -140,9 +152,9 @@ class Suspects:
         arguments = step.arguments or {}
         subject = arguments.get("dest") or arguments.get("path") or arguments.get("name")
         if subject and isinstance(subject, str):
-            suspects.by_ending["/" + subject.lstrip("/")].add(suspect)
+            owners.by_ending["/" + subject.lstrip("/")].add(owner)
         if self._may_be_renamed(task, claim, record):
-            suspects.add_word(subject.rpartition("/")[2].partition("=")[0] if isinstance(subject, str) else "", suspect)
+            owners.add_word(subject.rpartition("/")[2].partition("=")[0] if isinstance(subject, str) else "", owner)
 
     def _may_be_renamed(self, task: OpenTask, claim: Claim, record: ReadRecord | None) -> bool:
         """Whether `task` may be the task of `claim` under a new address. One that existed beside it is not."""
@@ -162,26 +174,26 @@ class Suspects:
 class _Index:
     """The open tasks that may be one recorded task.
 
-    Some are suspects `always`, and others only for identities that have a certain ending, or contain a certain word.
+    Some count `always`, and others only for identities that have a certain ending, or contain a certain word.
     """
 
     def __init__(self) -> None:
-        self.always: set[_Suspect] = set()
-        self.unless_item_is_gone: set[tuple[_Suspect, TaskReads]] = set()
-        self.by_ending: defaultdict[str, set[_Suspect]] = defaultdict(set)
-        self._by_word: defaultdict[str, set[_Suspect]] = defaultdict(set)
+        self.always: set[_Owner] = set()
+        self.unless_item_is_gone: set[tuple[_Owner, TaskReads]] = set()
+        self.by_ending: defaultdict[str, set[_Owner]] = defaultdict(set)
+        self._by_word: defaultdict[str, set[_Owner]] = defaultdict(set)
 
-    def add_word(self, word: str, suspect: _Suspect) -> None:
-        """Add a suspect for the identities that contain `word`. If there are too many words, add it for all."""
+    def add_word(self, word: str, owner: _Owner) -> None:
+        """Add an owner for the identities that contain `word`. If there are too many words, add it for all."""
         fits = word in self._by_word or len(self._by_word) < _MAX_WORDS
-        (self._by_word[word] if fits else self.always).add(suspect)
+        (self._by_word[word] if fits else self.always).add(owner)
 
-    def matching(self, identity: str) -> set[_Suspect]:
-        """Return the suspects for the resource with this identity."""
+    def matching(self, identity: str) -> set[_Owner]:
+        """Return the owners for the resource with this identity."""
         endings = (identity[start:] for start, character in enumerate(identity) if character == "/")
         return self.always.union(
             *(self.by_ending.get(ending, ()) for ending in (endings if self.by_ending else ())),
-            *(suspects for word, suspects in self._by_word.items() if word in identity),
+            *(owners for word, owners in self._by_word.items() if word in identity),
         )
 
 

@@ -1,4 +1,8 @@
-"""Read the dependencies between a playbook's tasks, so that `destroy` can remove resources in reverse order."""
+"""Read the dependencies between a playbook's tasks, so that `destroy` can remove resources in reverse order.
+
+The ledger knows that a file needs its directory (see `order`). It does not know that the task "App" has `depends_on:
+Database`. If the playbook is still there, the app's resources therefore go before the database's.
+"""
 
 from __future__ import annotations
 

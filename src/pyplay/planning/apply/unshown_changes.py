@@ -36,10 +36,10 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         if resource.id not in shown and not (resource.endpoint and shown):
             identity = HIDDEN if done.private else resource.id.identity
             yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
-    if not changed and not shown and not any(map(_is_no_surprise, planned)):
+    if not changed and not shown and not any(map(_is_announced, planned)):
         yield f"! {short_name(done.action)}"
 
 
-def _is_no_surprise(step: Step) -> bool:
+def _is_announced(step: Step) -> bool:
     """Whether the plan has said that the action of `step` runs, or that it changes nothing whatever it reports."""
     return step.harmless or step.verdict is Verdict.READ or step.expected is Expectation.RUNS

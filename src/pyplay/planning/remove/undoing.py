@@ -1,6 +1,9 @@
 """Choose the run that `pyplay undo` reverts, and work out the removals that undo its changes.
 
-No run is ever chosen in place of one that cannot be undone.
+The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed is
+restored. A resource that a later run has changed again is kept, since undoing would lose that change, too.
+
+If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
 """
 
 from __future__ import annotations
