@@ -28,10 +28,10 @@ if TYPE_CHECKING:
     from pyplay.config.setting import Setting
 
 OWN_SECTION = "pyplay"
-_MACRO = re.compile(r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}")
-_VERSION = re.compile(r"\d{1,4}\.\d{1,4}\.\d{1,4}")
-_DELIMITER = re.compile(r"[=:]")
-_VARIABLE = re.compile(r"\$(?:\{(\w+)\}|(\w+))")
+_MACRO = r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}"
+_VERSION = r"\d{1,4}\.\d{1,4}\.\d{1,4}"
+_DELIMITER = r"[=:]"
+_VARIABLE = r"\$(?:\{(\w+)\}|(\w+))"
 
 
 class InvalidValueError(ValueError):
@@ -198,7 +198,7 @@ def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
     for number, line in enumerate(decode(inputs.read_bytes(path), path).split("\n"), 1):
         if line.startswith("["):
             current = line[1:].split("]")[0]
-        elif current == section and _DELIMITER.split(line, maxsplit=1)[0].strip().lower() == key:
+        elif current == section and re.split(_DELIMITER, line, maxsplit=1)[0].strip().lower() == key:
             origin = Origin(path, number, len(line) - len(line.lstrip()) + 1)
     return origin, len(key) if origin.line else 0
 
@@ -329,7 +329,7 @@ class _ValueParser:
 
     @staticmethod
     def _version(row: Setting, text: str, source: str) -> str:
-        if text and not _VERSION.fullmatch(text):
+        if text and not re.fullmatch(_VERSION, text):
             raise InvalidValueError(source, "a three-part version, such as 2.21.5", text)
         return text or row.default
 
@@ -362,12 +362,12 @@ class _ValueParser:
             return text
         text = text.replace("{{ANSIBLE_HOME}}", self.home)  # shortcut for the spelling that the defaults use
         values = {"CWD": self.cwd, "ANSIBLE_HOME": self.home}
-        return _MACRO.sub(lambda match: values[match.group(1)], text)
+        return re.sub(_MACRO, lambda match: values[match.group(1)], text)
 
     def _path(self, text: str, base: str) -> str:
         text = self._expand_macros(text)
         if "$" in text:
-            text = _VARIABLE.sub(lambda m: self.environ.get(m.group(1) or m.group(2), m.group()), text)
+            text = re.sub(_VARIABLE, lambda m: self.environ.get(m.group(1) or m.group(2), m.group()), text)
         return os.path.normpath(os.path.join(base, _expand_user(text, self.user_home)))  # noqa: PTH118  # str paths
 
 

@@ -20,8 +20,8 @@ _ESCAPES = {
     "csh": str.maketrans({"'": "'\\''", "!": "'\\!'", "\n": "\\\n"}),
     "fish": str.maketrans({"'": "\\'", "\\": "\\\\"}),
 }
-_PLAIN_WORDS = re.compile(r" *[\w./+@:,-]+(?: +[\w./+@:,=-]+)* *")
-_WORD = re.compile(r"""(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+""")
+_PLAIN_WORDS = r" *[\w./+@:,-]+(?: +[\w./+@:,=-]+)* *"
+_WORD = r"""(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+"""
 
 
 def shell_family(name: str) -> str:
@@ -41,14 +41,14 @@ def command_line(argv: Sequence[str], family: str) -> str:
 
 def with_arguments(line: str, *arguments: str) -> list[str]:
     """Return the argv that runs the user's command line `line`, such as `become_exe`, with further `arguments`."""
-    if _PLAIN_WORDS.fullmatch(line):
+    if re.fullmatch(_PLAIN_WORDS, line):
         return [*line.split(), *arguments]
     return [DEFAULT_SHELL, "-c", f'{line} "$@"', "sh", *arguments]
 
 
 def words_of(line: str) -> list[str]:
     """Split a command line into its words, each with its quotes."""
-    return _WORD.findall(line)
+    return re.findall(_WORD, line)
 
 
 def quoted_path(path: str) -> str:

@@ -17,7 +17,7 @@ HINT = "_ansible_hint"
 REPORTED_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
 """Error codes whose fix is the same for every host and value. The fix is shown as a hint, not in each message."""
 
-_PERMISSION_ERROR = re.compile(
+_PERMISSION_ERROR = (
     r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
     r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
 )
@@ -49,4 +49,4 @@ def add_become_hint(result: Result, login_user: Callable[[], str | None]) -> Non
 
 
 def _is_denied(result: ResultView) -> bool:
-    return any(isinstance(text := result.get(key), str) and _PERMISSION_ERROR.search(text) for key in _MESSAGE_KEYS)
+    return any(isinstance(text := result.get(key), str) and re.search(_PERMISSION_ERROR, text) for key in _MESSAGE_KEYS)

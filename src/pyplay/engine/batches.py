@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 ORDERS = ("inventory", "reverse_inventory", "sorted", "reverse_sorted", "shuffle")
 """The valid values of `order`."""
 
-_PERCENT = re.compile(r"\s*(\d+(?:\.\d+)?)\s*%\s*")
+_PERCENT = r"\s*(\d+(?:\.\d+)?)\s*%\s*"
 
 
 def order_hosts(hosts: Sequence[str], order: Any) -> list[str]:
@@ -57,7 +57,7 @@ def batch_size(size: Any, total: int, origin: Origin | None = None) -> int:
     if isinstance(size, int):
         return int(size)
     text = str(size)
-    if percent := _PERCENT.fullmatch(text):
+    if percent := re.fullmatch(_PERCENT, text):
         return max(1, int(total * float(percent[1]) / 100))
     try:
         return int(text)

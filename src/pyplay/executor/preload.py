@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 SHARED = (
     "datetime",
     "json",
+    "pathlib",
     "pyplay.inventory.model",
     "pyplay.playbook.workspace",
     "pyplay.shipping.search",
@@ -35,6 +36,19 @@ SHARED = (
     "pyplay.executor.inputs",
     "pyplay.executor.shared_tasks",
     "pyplay.contract.messages",
+    "pyplay.contract.executor",
+    "pyplay.contract.hints",
+    "pyplay.contract.loop_progress",
+    "pyplay.contract.outcome",
+    "pyplay.contract.values",
+    "pyplay.actions.registry",
+    "pyplay.config.options",
+    "pyplay.executor.frames",
+    "pyplay.executor.plugin_services",
+    "pyplay.inventory.varfiles",
+    "pyplay.source.name_facts",
+    "pyplay.templating.secrets",
+    "pyplay.templating.watch",
 )
 """Modules that both the controller and workers need, imported once before the fork."""
 

@@ -25,9 +25,9 @@ if TYPE_CHECKING:
 
     OnWarning = Callable[[Diagnostic], None]
 
-_SEPARATING_COMMA = re.compile(r",(?![0-9]*\})")  # not the comma in a regex quantifier such as {1,2}
-_PARTS = re.compile(r"(?:[^\s:\[\]]|\[[^\]]*\])+")
-_SUBSCRIPT = re.compile(r"(.+)\[(?:(-?\d{1,18})|(\d{1,18})([:-])(\d{0,18}))\]\Z")
+_SEPARATING_COMMA = r",(?![0-9]*\})"  # not the comma in a regex quantifier such as {1,2}
+_PARTS = r"(?:[^\s:\[\]]|\[[^\]]*\])+"
+_SUBSCRIPT = r"(.+)\[(?:(-?\d{1,18})|(\d{1,18})([:-])(\d{0,18}))\]\Z"
 _WILDCARDS = frozenset("?*[")
 
 
@@ -126,7 +126,7 @@ def split_pattern(pattern: str | Sequence[str]) -> list[str]:
     if text.isidentifier():  # most patterns
         return [text]
     if "," in text:
-        parts = text.split(",") if "~" not in text else _SEPARATING_COMMA.split(text)
+        parts = text.split(",") if "~" not in text else re.split(_SEPARATING_COMMA, text)
         if len(parts) > 1:
             return [part for item in parts if item.strip() for part in split_pattern(item)]
     if not text:
@@ -135,7 +135,7 @@ def split_pattern(pattern: str | Sequence[str]) -> list[str]:
     name, port = split_port(bare)
     if (port is not None or is_ipv6(name)) and not bare.startswith("~"):
         return [text[: len(text) - len(bare)] + name]
-    return _PARTS.findall(text)
+    return re.findall(_PARTS, text)
 
 
 def _matching_names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWarning | None) -> list[str]:
@@ -232,7 +232,7 @@ class _Matcher:
 
         `web[1:]` gives ("web", 1, -1), `web[1]` gives ("web", 1, None), and `web` gives ("web", None, None).
         """
-        match = None if part.startswith("~") or not part.endswith("]") else _SUBSCRIPT.match(part)
+        match = None if part.startswith("~") or not part.endswith("]") else re.match(_SUBSCRIPT, part)
         if not match or (part in self.inventory.hosts):
             return part, None, None
         if match[2] is not None:

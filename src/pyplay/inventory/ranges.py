@@ -20,11 +20,11 @@ MAX_NAMES = 100_000
 
 _MAX_DIGITS = 18
 _LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"  # avoids importing `string`
-_RANGE = re.compile(r"\[([^\[\]]*)\]")
-_NUMERIC_END = re.compile(r":\d+\]")
-_LINE_WITH_RANGE = re.compile(r"""(?m)^[ \t"']*+([\w.-]*+\[\w*+:[\w.:\[\]-]++)""")
-_BRACKETED = re.compile(r"\[([^\[\]]+)\](?::(\d{1,18}))?\Z")
-_WITH_PORT = re.compile(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d{1,18})\Z")
+_RANGE = r"\[([^\[\]]*)\]"
+_NUMERIC_END = r":\d+\]"
+_LINE_WITH_RANGE = r"""(?m)^[ \t"']*+([\w.-]*+\[\w*+:[\w.:\[\]-]++)"""
+_BRACKETED = r"\[([^\[\]]+)\](?::(\d{1,18}))?\Z"
+_WITH_PORT = r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d{1,18})\Z"
 
 
 class HostRangeError(ValueError):
@@ -55,10 +55,10 @@ def split_port(text: str) -> tuple[str, int | None]:
     """
     if ":" not in text:
         return text, None
-    bracketed = _BRACKETED.match(text)
+    bracketed = re.match(_BRACKETED, text)
     if bracketed and is_ipv6(bracketed[1]):
         return bracketed[1], int(bracketed[2]) if bracketed[2] else None
-    with_port = _WITH_PORT.match(text)
+    with_port = re.match(_WITH_PORT, text)
     if with_port:
         return with_port[1], int(with_port[2])
     return text, None
@@ -74,7 +74,7 @@ def expand_range(text: str) -> list[str]:
         return [text]
     names = [""]
     position = 0
-    for match in _RANGE.finditer(text):
+    for match in re.finditer(_RANGE, text):
         before = text[position : match.start()]
         if "[" in before or "]" in before:
             break
@@ -101,9 +101,9 @@ def count_range_names(text: str) -> int:
     A name that is repeated counts once, and one that `expand_range` would refuse not at all.
     """
     total = 0
-    for name in set(_LINE_WITH_RANGE.findall(text)) if _NUMERIC_END.search(text) else ():
+    for name in set(re.findall(_LINE_WITH_RANGE, text)) if re.search(_NUMERIC_END, text) else ():
         with suppress(HostRangeError):
-            count = prod(len(_range_values(inner)) for inner in _RANGE.findall(name))
+            count = prod(len(_range_values(inner)) for inner in re.findall(_RANGE, name))
             total += count if count <= MAX_NAMES else 0
     return total
 

@@ -21,7 +21,7 @@ COLOUR_CODES: Mapping[str, str] = {
     "bright red": "1;31", "yellow": "0;33", "bright purple": "1;35", "dark gray": "1;30", "bright yellow": "1;33",
     "magenta": "0;35", "bright magenta": "1;35", "normal": "0",
 }  # fmt: skip
-_NUMBERED = re.compile(r"color(\d{1,3})|gr[ae]y(\d{1,2})|rgb([0-5])([0-5])([0-5])")
+_NUMBERED = r"color(\d{1,3})|gr[ae]y(\d{1,2})|rgb([0-5])([0-5])([0-5])"
 
 
 def palette(overrides: Mapping[str, str]) -> Mapping[str, str]:
@@ -35,7 +35,7 @@ def palette(overrides: Mapping[str, str]) -> Mapping[str, str]:
 
 def colour_code(name: str) -> str:
     """Return the ANSI code of a named colour (`red` → `0;31`), or "" if the name is unknown."""
-    match = _NUMBERED.fullmatch(name)
+    match = re.fullmatch(_NUMBERED, name)
     if match is None:
         return COLOUR_CODES.get(name, "")
     number, gray, *rgb = match.groups()

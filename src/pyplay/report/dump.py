@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 _JSON_LITERALS: dict[Any, str] = {True: "true", False: "false", None: "null"}
-_UNSAFE = re.compile("[\x80-\x9f\u2028\u2029\ud800-\udfff]")
+_UNSAFE = "[\x80-\x9f\u2028\u2029\ud800-\udfff]"
 _FLAT_TYPES = frozenset({str, bool, type(None)})
 _CONTAINERS: Any = (dict, list, tuple)
 _MAX_INDENTED_WEIGHT = 4_000_000
@@ -66,7 +66,7 @@ def dump_utf8(value: Any, *, indent: int | None = None, separators: tuple[str, s
     Lone surrogates, control characters and line separators become JSON escapes.
     """
     text = dump(value, indent=indent, separators=separators)
-    return text if text.isascii() else _UNSAFE.sub(lambda match: f"\\u{ord(match[0]):04x}", text)
+    return text if text.isascii() else re.sub(_UNSAFE, lambda match: f"\\u{ord(match[0]):04x}", text)
 
 
 def _dump_flat(value: dict[Any, Any], indent: str) -> str | None:

@@ -8,7 +8,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.dataclass import replace
 
-_BEFORE_PASSWORD = re.compile(
+_BEFORE_CREDENTIAL = (
     r"(?i)(?:(?<!update_)(?:pass(?:word|wd|phrase)|(?<![a-z])pass|secret|token|(?:api|access|secret|private)_?key)"
     r"""["']?(?:=|: {0,80}+)|--password |://[^/:@\s]{0,200}+:(?=[^/@\s]{1,200}+@))"""
     r"""(?!["']?\{\{ ?[\w.]{1,200}+ ?\}\}|$)"""  # a variable's name is not secret
@@ -43,7 +43,7 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
 
 def without_password_in(text: str) -> str:
     """Return `text`, cut off where a password begins."""
-    password = _BEFORE_PASSWORD.search(text)
+    password = re.search(_BEFORE_CREDENTIAL, text)
     return text[: password.end()] + MASK if password else text
 
 

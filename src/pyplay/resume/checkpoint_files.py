@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 KEPT_DAYS = 7
-_NAME = re.compile(r"[0-9a-f-]+(\.[0-9a-f]{16}){2}")
+_NAME = r"[0-9a-f-]+(\.[0-9a-f]{16}){2}"
 
 
 def directory() -> str:
@@ -33,7 +33,7 @@ def directory() -> str:
 def names() -> list[str]:
     """Return the names of the files, oldest first. The log of a run that is still running is left out."""
     try:
-        return sorted(name for name in os.listdir(directory()) if _NAME.fullmatch(name) and not _is_running(name))
+        return sorted(name for name in os.listdir(directory()) if re.fullmatch(_NAME, name) and not _is_running(name))
     except OSError:
         return []
 

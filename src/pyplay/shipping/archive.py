@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import io
-import zipfile
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -14,6 +13,8 @@ EPOCH = (1980, 1, 1, 0, 0, 0)  # the earliest zip timestamp
 
 def make_zip(files: Iterable[tuple[str, bytes]]) -> bytes:
     """Return a zip of these (path, content) pairs, ordered by path, without times or owners."""
+    import zipfile  # noqa: PLC0415  # slow to import, and most runs make no zip
+
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
         for path, content in sorted(files):

@@ -30,7 +30,7 @@ _NUMBER_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name 
     "processor_vcpus", "swapfree_mb", "swaptotal_mb",
 ))  # fmt: skip
 """The standard facts that playbooks multiply. A long text would be repeated: `ansible_memtotal_mb * 1024 * 1024`."""
-_NUMBER = re.compile(r"[\w.]{0,20}")
+_NUMBER = r"[\w.]{0,20}"
 
 _ADDRESS_KEYS = ("address", "alias", "broadcast", "gateway", "interface", "macaddress", "netmask", "network", "prefix")
 _NAME_KEYS = {prefix + name: keys for prefix in ("", "ansible_") for name, keys in (
@@ -44,7 +44,7 @@ _NAME_KEYS = {prefix + name: keys for prefix in ("", "ansible_") for name, keys 
 )}  # fmt: skip
 """The standard facts that are mappings, and their keys that playbooks use in file names and commands."""
 
-_VARS_DIRECTORY = re.compile(r"(?i)(?:host|group).vars")
+_VARS_DIRECTORY = r"(?i)(?:host|group).vars"
 _HOST_NAME_ENDINGS = ("domain", "fqdn", "hostname", "machine_id", "nodename")
 _NEVER_EMPTY = (
     *("architecture", "distribution", "fqdn", "hostname", "kernel", "machine", "nodename", "os_family"),
@@ -52,16 +52,14 @@ _NEVER_EMPTY = (
 )
 """Real systems always have these. An empty one would turn `{{ ansible_hostname }}/etc` into `/etc`."""
 _MAX_LENGTH = 255
-_NAME = re.compile(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
+_NAME = r"(?:[\w .:+~@#!%^()/-]|[^\w\0-\x7f]|(?<=\w)'(?=\w))*"
 """The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup.
 
 There is no comma, because `first_found` and other lists would make several names of one.
 """
-_IPV6_ADDRESS = re.compile(r"[0-9a-fA-F:]{0,37}::|::[0-9a-fA-F][0-9a-fA-F:]{0,36}")  # with a colon at one end
-_HOST_NAME = re.compile(r"[\w.:+@()-]*")
-_WORD_WITH_SLASH = re.compile(
-    r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
-)
+_IPV6_ADDRESS = r"[0-9a-fA-F:]{0,37}::|::[0-9a-fA-F][0-9a-fA-F:]{0,36}"  # with a colon at one end
+_HOST_NAME = r"[\w.:+@()-]*"
+_WORD_WITH_SLASH = r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
 """The words with a slash that real systems report. Any other could name a file such as `host_vars/db1`."""
 
 
@@ -83,15 +81,19 @@ def drop_paths(facts: dict[str, Any]) -> list[str]:
 def _is_harmless(name: str, value: Any) -> bool:
     """Whether the value of the fact `name` is safe to use in a file name."""
     if name in _NUMBER_FACTS:  # some systems report digits as text
-        return value is None or (isinstance(value, (int, float, str)) and _NUMBER.fullmatch(str(value)) is not None)
+        return value is None or (isinstance(value, (int, float, str)) and re.fullmatch(_NUMBER, str(value)) is not None)
     if name in _NAME_KEYS:
         texts = [value.get(key) for key in _NAME_KEYS[name]] if is_map(value) else []
         if is_map(value) and value.get("address") == "":  # "certs/{{ address }}/" would name all hosts' directories
             return False
-        return all(_is_name(text) or (name.endswith("ipv6") and _IPV6_ADDRESS.fullmatch(str(text))) for text in texts)
+        return all(
+            _is_name(text) or (name.endswith("ipv6") and re.fullmatch(_IPV6_ADDRESS, str(text))) for text in texts
+        )
     if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
         return False
-    return _is_name(value) and (not name.endswith(_HOST_NAME_ENDINGS) or _HOST_NAME.fullmatch(str(value)) is not None)
+    return _is_name(value) and (
+        not name.endswith(_HOST_NAME_ENDINGS) or re.fullmatch(_HOST_NAME, str(value)) is not None
+    )
 
 
 def _is_name(value: Any) -> bool:
@@ -104,8 +106,8 @@ def _is_name(value: Any) -> bool:
     words = text.replace(":", " ").split()
     if text != text.strip(" :"):
         return False
-    if any(word.startswith((".", "~", "-")) for word in words) or ".." in text or not _NAME.fullmatch(text):
+    if any(word.startswith((".", "~", "-")) for word in words) or ".." in text or not re.fullmatch(_NAME, text):
         return False
-    if _VARS_DIRECTORY.search(text):  # as in "{{ ansible_distribution }}/{{ ansible_distribution_version }}.yml"
+    if re.search(_VARS_DIRECTORY, text):  # as in "{{ ansible_distribution }}/{{ ansible_distribution_version }}.yml"
         return False
-    return all(_WORD_WITH_SLASH.fullmatch(word) for word in text.split() if "/" in word)
+    return all(re.fullmatch(_WORD_WITH_SLASH, word) for word in text.split() if "/" in word)

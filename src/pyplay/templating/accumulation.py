@@ -28,8 +28,8 @@ _START = (
     r"(?s)\s*\{\{\s*(?P<open>\(\s*)?(?P<name>\w+)"
     r"(?:\s*\|\s*(?P<default>default|d)\(\s*(?:\[\s*\]|\{\s*\})\s*(?:,\s*[Tt]rue\s*)?\))?(?(open)\s*\))\s*"
 )
-_SUM = re.compile(_START + r"\+(?P<addition>.+)\}\}\n?")
-_COMBINATION = re.compile(
+_SUM = _START + r"\+(?P<addition>.+)\}\}\n?"
+_COMBINATION = (
     _START + r"\|\s*(?P<filter>(?:ansible\.builtin\.)?combine)\((?P<addition>.+?)"
     r"(?:,\s*recursive\s*=\s*(?P<recursive>[Tt]rue|[Ff]alse)\s*)?\)\s*\}\}\n?"
 )
@@ -106,7 +106,7 @@ def accumulation_of(name: str, raw: Any, environment: TemplateEnvironment) -> Ac
 
 @lru_cache(maxsize=256)
 def _parse(name: str, text: str, environment: TemplateEnvironment) -> Accumulation | None:
-    match = _COMBINATION.fullmatch(text) or _SUM.fullmatch(text)
+    match = re.fullmatch(_COMBINATION, text) or re.fullmatch(_SUM, text)
     if match is None or match["name"] != name:
         return None
     parts, filters = match.groupdict(), _filters(environment)

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.templating.compiler.calls import CallTable
     from pyplay.templating.rendering import Renderer
 
-_UNKNOWN_FUNCTION = re.compile(r"[Nn]o (filter|test) named '([^']*)'")
+_UNKNOWN_FUNCTION = r"[Nn]o (filter|test) named '([^']*)'"
 _FOREIGN_OPERATORS = (
     (re.compile(r"^'=' after|'end of (?:print statement|statement block)', got '='"), "'==' compares"),
     (re.compile(r"^unexpected char '&'"), "write 'and' instead of '&&'"),
@@ -45,7 +45,7 @@ _UNFINISHED = (
      "an operator, a comma or a quote is missing before this word"),
 )  # fmt: skip
 """Hints for incomplete templates that no single edit fixes."""
-_TOKEN = re.compile(r"got '([^']+)'|unexpected(?: char)? '([^']+)'|^'([^']+)' after")
+_UNEXPECTED_WORD = r"got '([^']+)'|unexpected(?: char)? '([^']+)'|^'([^']+)' after"
 _MAX_SHOWN = 60
 
 
@@ -103,7 +103,7 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
         return TemplateError.of("unsafe-template", f"not allowed in templates: {error}", origin)
     message = str(error) or ("not enough memory" if isinstance(error, MemoryError) else type(error).__name__)
     if isinstance(error.__cause__, jinja2.TemplateRuntimeError) and (
-        match := _UNKNOWN_FUNCTION.search(str(error.__cause__))
+        match := re.search(_UNKNOWN_FUNCTION, str(error.__cause__))
     ):
         return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])  # as in `map('nope')`
     if not isinstance(error, jinja2.TemplateError | MemoryError):
@@ -118,7 +118,7 @@ def _syntax_error(
     message = error.message or "the template cannot be parsed"
     if error.filename:  # the error is in a template file, possibly an included one
         origin, text = Origin(error.filename, error.lineno), ""
-    match = _UNKNOWN_FUNCTION.search(message)
+    match = re.search(_UNKNOWN_FUNCTION, message)
     if match is not None:
         return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])
     operator_hint = next((hint for pattern, hint in _FOREIGN_OPERATORS if pattern.search(message)), "")
@@ -172,7 +172,7 @@ def _locate_token(origin: Origin | None, text: str, message: str) -> tuple[Origi
 
     If the token does not occur exactly once in the line, return `origin` and a length of 0.
     """
-    match = _TOKEN.search(message)
+    match = re.search(_UNEXPECTED_WORD, message)
     token = (match[1] or match[2] or match[3]) if match is not None else ""
     if origin is None or not token or not origin.line or len(text.rstrip("\n").split("\n")) > 1:
         return origin, 0

@@ -18,7 +18,7 @@ PIECE_SIZE = 16
 MAX_INT_BITS = 14_000
 """The maximum size of an integer. Python refuses to convert one of more than 4,300 digits to text."""
 MAY_HOLD_INTEGERS = frozenset({int, list, dict})
-_ARITHMETIC = re.compile(r"[*+]|[\w)\]] ?- ?[\w(-]|\b(?:int|sum|round|human_to_bytes)\b")
+_ARITHMETIC = r"[*+]|[\w)\]] ?- ?[\w(-]|\b(?:int|sum|round|human_to_bytes)\b"
 
 
 class TooLargeError(jinja2.TemplateRuntimeError):
@@ -59,7 +59,7 @@ def check_integers(result: Any, template: str) -> None:
     A host may report a number of 4,300 digits. After `{{ ansible_memtotal_mb * 1024 }}`, it would raise ValueError
     wherever it is shown or saved, also in the controller, which would end the run for all hosts.
     """
-    if result.__class__ is not int and not _ARITHMETIC.search(template):
+    if result.__class__ is not int and not re.search(_ARITHMETIC, template):
         return
     values, seen = [result], set[int]()
     for value in values:

@@ -36,7 +36,7 @@ END_PREFIX = "END-"  # `around` may print this, the marker and `:STATUS:` when t
 TAIL_BYTES = 4096
 MAX_STDERR_BYTES = 1 << 20
 MAX_SHOWN_CHARS = 300  # longer output is shortened in the middle for error messages
-_UNREADABLE = re.compile(r"[^\x20-\x7e\t\n\u00a0-\ud7ff\ue000-\ufffc]+")
+_UNREADABLE = r"[^\x20-\x7e\t\n\u00a0-\ud7ff\ue000-\ufffc]+"
 
 
 class BecomeMethod(Protocol):
@@ -360,9 +360,9 @@ def _output_for_message(transcript: _Transcript, options: BecomeOptions | None, 
         text = text.replace(options.password, MASK)
     text = re.sub(rf"{END_PREFIX}{re.escape(transcript.marker.decode())}:\d+:", "", text)
     text = _elide_command(text.replace("\r", ""), transcript.argv)
-    if 20 * len(_UNREADABLE.findall(text)) > len(text):  # more than one unreadable run per 20 characters
+    if 20 * len(re.findall(_UNREADABLE, text)) > len(text):  # more than one unreadable run per 20 characters
         return "binary data"
-    text = _UNREADABLE.sub("…", text)
+    text = re.sub(_UNREADABLE, "…", text)
     lines = [
         line.rstrip()
         for line in text.splitlines()

@@ -24,8 +24,8 @@ PROMPT_WORDS = (
     "கடவுச்சொல்|సంకేతపదము|ಗುಪ್ತಪದ|അടയാളവാക്ക്|හස්පදය|ཆོག་ཡིག"
 )
 MAX_PROMPT_LENGTH = 80  # in characters; enough for the longest translation, any text after it, and the colon
-PROMPT = re.compile(rf"(?:{PROMPT_WORDS})[^\n]{{0,40}}[:：]$", re.IGNORECASE)  # noqa: RUF001  # full width on purpose
-FAILURE_MESSAGE = re.compile(
+PROMPT = rf"(?i)(?:{PROMPT_WORDS})[^\n]{{0,40}}[:：]$"  # noqa: RUF001  # full width on purpose
+FAILURE_MESSAGE = (
     rb"(?i)authentication fail|incorrect password|permission denied|sorry|authentication token|fehlgeschlagen|"
     rb"(?:^|\n)su: .*(?:\xc3\xa9chec|fallo|errore|\xe5\xa4\xb1\xe8\xb4\xa5)"
 )
@@ -55,13 +55,13 @@ class Su:
 
     def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # su has its own prompt
         """Whether `output` ends in a translation of "Password" and a colon."""
-        return PROMPT.search(output.decode("utf-8", "replace").rstrip()[-MAX_PROMPT_LENGTH:].lower()) is not None
+        return re.search(PROMPT, output.decode("utf-8", "replace").rstrip()[-MAX_PROMPT_LENGTH:].lower()) is not None
 
     def refusal(self, output: bytes) -> str | None:
         """Return the reason if `output` contains a refusal, otherwise None."""
         if re.search(rb"(?i)does not exist|unknown (?:id|user|login)|no passwd entry", output):
             return "the user does not exist on the host"
-        if FAILURE_MESSAGE.search(output):
+        if re.search(FAILURE_MESSAGE, output):
             return f"{wrong_password(self.name)}; or su does not allow it"
         return None
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
     from pyplay.playbook.model import Task
 
-_ASSIGN = re.compile(r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)")
+_ASSIGN = r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)"
 _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pdate_task), r(edo), c(ontinue), q(uit)"
 
 
@@ -90,7 +90,7 @@ class Debugger:
             raise QuitRun("the run was ended in the debugger")
         if line.startswith(("p ", "pprint ")):
             self._terminal.show(self._format_value(line.partition(" ")[2].strip()))
-        elif assignment := _ASSIGN.fullmatch(line):
+        elif assignment := re.fullmatch(_ASSIGN, line):
             self._assign(assignment)
         elif line:
             self._terminal.show(_HELP)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
 
 _MODE_OPTIONS = ("mode", "directory_mode")
-_OCTAL = re.compile(r"[0-7]{3,4}")
+_OCTAL = r"[0-7]{3,4}"
 _DIGITS_AFTER_KEY = re.compile(r"\s*:\s*([0-9]+)\s*(?:[#,}].*)?")
 
 
@@ -29,7 +29,7 @@ def decimal_mode_warnings(task: Task) -> Iterator[Diagnostic]:
     """Warn about a mode written as `644`: YAML parses it as decimal, which sets different permission bits."""
     for name in _MODE_OPTIONS:
         value = task.args.get(name)
-        if type(value) is not int or not _OCTAL.fullmatch(str(value)):
+        if type(value) is not int or not re.fullmatch(_OCTAL, str(value)):
             continue
         origin = task.arg_origins.get(name)
         from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415

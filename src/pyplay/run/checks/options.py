@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import ModuleOptions
 
 _ACTION_GROUP_PREFIX = "group/"
-_KEY_AND_VALUE = re.compile(r"([A-Za-z_]\w*)(?::| +)(\S.*)")
-_PATH_PART = re.compile(r"[^.\[\]]+")
+_KEY_AND_VALUE = r"([A-Za-z_]\w*)(?::| +)(\S.*)"
+_PATH_PART = r"[^.\[\]]+"
 
 
 def is_unknown(value: Any) -> bool:
@@ -142,7 +142,7 @@ def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: l
 
 def _unknown_option_help(name: str, option_names: Sequence[str], task: Task, origin: Origin | None) -> str:
     """Return the help for an unknown option: the closest name, or where the key belongs."""
-    key_and_value = _KEY_AND_VALUE.match(name)
+    key_and_value = re.match(_KEY_AND_VALUE, name)
     # Inside braces, YAML parses `key:value` without a space as a single key.
     if key_and_value is not None and key_and_value[1] in option_names and origin is not None:
         from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
@@ -172,7 +172,7 @@ def _to_diagnostic(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
 
 def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, int]:
     """Return (the invalid argument's name as written, origin of the text to underline, length of that text)."""
-    parts: list[str] = _PATH_PART.findall(fault.option)
+    parts: list[str] = re.findall(_PATH_PART, fault.option)
     head = parts[0] if parts else ""
     key = next((name for name in task.args if table.names.get(name) == head), head)
     from pyplay.source.text_place import name_place, place_in_text  # noqa: PLC0415

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 _CONNECTION, _METHOD = "ansible_connection", "ansible_become_method"
 _REFUSED = REFUSED_KINDS + REFUSED_METHODS
-_ASSIGNMENT = re.compile(rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_REFUSED)})")
+_ASSIGNMENT = rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_REFUSED)})"
 
 
 def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
@@ -99,4 +99,4 @@ def _file_mentions_refused(path: str) -> bool:
     text = ""
     with suppress(OSError), open(path, "rb", buffering=0) as file:
         text = file.read().decode("latin-1")
-    return (_CONNECTION in text or _METHOD in text) and _ASSIGNMENT.search(text) is not None
+    return (_CONNECTION in text or _METHOD in text) and re.search(_ASSIGNMENT, text) is not None
