@@ -3,6 +3,9 @@
 `examine` adds the reporting code from `remote.module_utils.examining` to the module, and sends `Terms` as instructions
 for that code. It then validates the host's report and returns it as a `Finding`. Plans, applies and runs with a ledger
 all call modules this way.
+
+The host compares its state with the plan within the same call that makes the change. That saves a round trip, and
+leaves little time for anything to come between the two.
 """
 
 from __future__ import annotations
