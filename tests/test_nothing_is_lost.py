@@ -223,7 +223,7 @@ PLACES = [
           "content/signatures.py content/unpack.py content/mirror/build.py content/mirror/content_source.py content/mirror/network.py "
           "content/mirror/registry.py content/mirror/signing.py content/mirror/zips.py"),
     Place("the copies of files that a cluster's worker keeps", SCRATCH,
-          "executor/cluster/sessions.py executor/cluster/files.py executor/cluster/session.py"),
+          "executor/cluster/store.py"),
     Place("the working files of ssh, workers and playsets, and cached bytecode", SCRATCH,
           "connection/openssh/askpass.py connection/openssh/log.py connection/openssh/transport.py variables/log.py "
           "executor/send_inputs.py playset/sync/commands.py playset/project.py shipping/bytecode_cache.py doc/editor_files.py"),

@@ -6,6 +6,7 @@ import hashlib
 import os
 import posixpath
 import tempfile
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO
 
@@ -17,6 +18,8 @@ from pyplay.source.blocking import require_thread
 from pyplay.source.paths import is_dir, is_file
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
@@ -47,11 +50,10 @@ async def run(call: ActionCall) -> Result:
         return {"skipped": True, "msg": "check mode not (yet) supported for this module"}
     if src.startswith("~"):
         src = await _expand_home(call, src, dest)
-    target = inputs.on_controller(
-        _local_path, call.templar.basedir, call.delegate or call.host, src, dest, args["flat"]
-    )
-    incoming = inputs.view().create_on_controller(_IncomingFile, target)
-    local_checksum = await call.render(incoming.stored_digest, "sha1")
+    place = call.templar.basedir, call.delegate or call.host, src, dest, args["flat"]
+    target = await _with_controller(call, inputs.on_controller, _local_path, *place)
+    incoming = await _with_controller(call, inputs.view().create_on_controller, _IncomingFile, target)
+    local_checksum = await _with_controller(call, incoming.stored_digest, "sha1")
     module_args = {"src": src, "dest": dest, "fail_on_missing": args["fail_on_missing"]}
     try:
         # The host is not told `local_checksum`. It could repeat it, and so pass off the local file as its own.
@@ -66,10 +68,22 @@ async def run(call: ActionCall) -> Result:
             said = {key: module_result[key] for key in _FAILURE_KEYS if key in module_result}
             said |= {"file": src} if "file" in module_result else {}
             return {**said, "failed": True} if args["fail_on_missing"] else said
-        result = _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
+        finish = partial(_finish, module_result, incoming, target, src, validate=args["validate_checksum"])
+        result = await _with_controller(call, finish)
         return await _describe(call, incoming, target, result)
     finally:
         incoming.discard()
+
+
+async def _with_controller(call: ActionCall, function: Callable[..., Any], *args: Any) -> Any:
+    """Return `function(*args)`. While a cluster's worker waits for the controller, its other hosts go on."""
+
+    def work() -> Any:
+        if inputs.view().is_remote:
+            require_thread()
+        return function(*args)
+
+    return await call.render(work)
 
 
 async def _expand_home(call: ActionCall, src: str, dest: str) -> str:
@@ -89,7 +103,7 @@ def _finish(
     claimed = module_result.get("checksum")
     claimed = claimed if isinstance(claimed, str) and claimed.isalnum() else None
     result = {"checksum": incoming.checksum(), "file": src, "remote_checksum": claimed}
-    if validate and incoming.checksum() != claimed:
+    if validate and result["checksum"] != claimed:
         raise ActionFailed("checksum mismatch", dest=str(target), **result)
     incoming.commit()
     return {**result, "changed": True, "remote_md5sum": None}
@@ -97,7 +111,7 @@ def _finish(
 
 async def _describe(call: ActionCall, incoming: _IncomingFile, target: Path, result: Result) -> dict[str, Any]:
     """Return `result` with the path and the MD5 of the local file."""
-    return {**result, "dest": str(target), "md5sum": await call.render(incoming.stored_digest, "md5")}
+    return {**result, "dest": str(target), "md5sum": await _with_controller(call, incoming.stored_digest, "md5")}
 
 
 def _local_path(basedir: str, host: str, src: str, dest: str, flat: bool) -> Path:  # noqa: FBT001  # see `on_controller`
@@ -134,6 +148,8 @@ def _safe_parts(path: str) -> list[str]:
 
 class _IncomingFile:
     """A temporary file next to the destination, created when the first chunk arrives."""
+
+    UNAWAITED = ("write", "discard")  # `checksum` raises the errors of `write` before the file is committed
 
     def __init__(self, target: Path) -> None:
         self._target = target

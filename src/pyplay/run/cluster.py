@@ -21,7 +21,7 @@ from pyplay.tasks.loops import evaluate_loop, has_loop
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.cluster.server import Server
@@ -36,27 +36,32 @@ if TYPE_CHECKING:
 _MAX_NAMED_HOSTS = 3
 
 
-def open_cluster(
-    project: Project, inputs: WorkerInputs, shared_tasks: SharedTasks, log: int, **options: Any
-) -> tuple[WorkerPool, Zygote]:
-    """Return the pool, and the zygote to start it with. `options` are those of any pool. Raises AuthorError."""
+def require_libraries() -> None:
+    """Raise OptionsError if the extra `cluster` is not installed."""
     if not (find_spec("celery") and find_spec("redis")):
         message = "a cluster needs the libraries celery and redis"
         hint = f"run {library_command('celery[redis]>=5.7', 'redis>=6.1,!=8.0.*,!=8.1.*')}"
         raise OptionsError.of("executor", message, help=hint)
+
+
+def open_cluster(
+    project: Project, inputs: WorkerInputs, shared_tasks: SharedTasks, log: int, **options: Any
+) -> tuple[WorkerPool, Zygote]:
+    """Return the pool, and the zygote to start it with. `options` are those of any pool. Raises AuthorError."""
+    require_libraries()
     from pyplay.executor.cluster.nodes import find_nodes  # noqa: PLC0415  # these need the libraries
     from pyplay.executor.cluster.pool import ClusterPool, relay_zygote  # noqa: PLC0415
     from pyplay.executor.cluster.server import Server  # noqa: PLC0415
 
     server, plays = Server.of(project.settings.executor, project.settings.executor_timeout), list(inputs.plays.values())
-    if problems := list(_refusals(project, plays)):
+    if problems := list(refusals(project, plays)):
         raise OptionsError(problems)
     zygote = relay_zygote(server, inputs, log)  # it imports its code while the workers answer
     try:
         server.check()
-        zones = _Zones(project, plays)
+        zones = Zones(project, plays)
         nodes = find_nodes(server, project.warn, zones.hosts, 2 * server.interval)
-        zones.check_served(server, nodes)
+        check_served(server, nodes, zones.hosts)
     except BaseException:
         zygote.close()
         raise
@@ -75,7 +80,8 @@ def open_cluster(
     return pool, zygote
 
 
-def _refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
+def refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
+    """Yield an error for each setting or play that cannot be used on a cluster."""
     if project.settings.ssh_private_key:
         yield not_on_cluster("the setting ssh_private_key, which would reach the workers,", None, "use a key file")
     for play in plays:
@@ -84,7 +90,7 @@ def _refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
             yield Diagnostic("zone", f"{ZONE} belongs to a host, not to a play", play.origin, help=hint)
 
 
-class _Zones:
+class Zones:
     """The zones of the hosts of `plays`. `hosts` are, by zone, the hosts that are known before the run."""
 
     def __init__(self, project: Project, plays: Sequence[Play]) -> None:
@@ -123,19 +129,20 @@ class _Zones:
                     zones[host] |= {ANY_ZONE}
         return zones
 
-    def check_served(self, server: Server, nodes: Sequence[Node]) -> None:
-        """Raise OptionsError if there are no `nodes`, or none for a zone that has hosts."""
-        if not nodes:
-            hint = "start one with `celery -A pyplay.executor.cluster.app worker`, with PYPLAY_EXECUTOR set to its URL"
-            raise OptionsError.of("no-worker", f"the cluster at {server} has no worker", help=hint)
-        served, problems = {zone for node in nodes for zone in node.zones}, list[Diagnostic]()
-        for zone, hosts in self.hosts.items():
-            if zone not in served:
-                names = join_names(hosts, _MAX_NAMED_HOSTS)
-                hint = f"start a worker with --queues {zone}, or set {ZONE} to one of: {', '.join(sorted(served))}"
-                problems.append(Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint))
-        if problems:
-            raise OptionsError(problems)
+
+def check_served(server: Server, nodes: Sequence[Node], hosts_by_zone: Mapping[str, list[str]]) -> None:
+    """Raise OptionsError if there are no `nodes`, or none for a zone that has hosts."""
+    if not nodes:
+        hint = "start one with `celery -A pyplay.executor.cluster.app worker`, with PYPLAY_EXECUTOR set to its URL"
+        raise OptionsError.of("no-worker", f"the cluster at {server} has no worker", help=hint)
+    served, problems = {zone for node in nodes for zone in node.zones}, list[Diagnostic]()
+    for zone, hosts in hosts_by_zone.items():
+        if zone not in served:
+            names = join_names(hosts, _MAX_NAMED_HOSTS)
+            hint = f"start a worker with --queues {zone}, or set {ZONE} to one of: {', '.join(sorted(served))}"
+            problems.append(Diagnostic("no-worker", f"no worker serves the zone '{zone}' of {names}", help=hint))
+    if problems:
+        raise OptionsError(problems)
 
 
 def _delegates(task: Task, templar: Templar) -> set[str]:

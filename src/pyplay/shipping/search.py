@@ -216,6 +216,10 @@ class ModuleSearch:
             raise self._unknown_module_error(name, bare, roles)
         return file
 
+    def list_folders(self) -> None:
+        """List now the directories that any bare name is searched in."""
+        self._find_local("", "", ())
+
     def is_overridden(self, name: str, roles: Sequence[str]) -> bool:
         """Whether a user's `library` has a module that replaces the built-in `name`. No collection is read."""
         file = self._find_local(name, short_name(name), roles)

@@ -15,6 +15,7 @@ from jinja2.utils import missing
 
 from pyplay.diagnostics.errors import PyplayError, TemplateError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source import inputs
 from pyplay.source.read_log import READS
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, may_be_evaluated, origin_of
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
@@ -352,6 +353,7 @@ class Templar:
 
     def find_template(self, name: str) -> str | None:
         """Return the path of the template file `name`, or None if it is not found."""
+        inputs.read_ahead("source", tuple(self.search_path), self.basedir, "templates", name)
         return find_file(self.search_path, self.basedir, "templates", name)
 
     def _resolve(self, value: Any, cache: dict[int, Any] | None = None) -> Any:

@@ -240,3 +240,24 @@ def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):
     assert (top / "ended").exists() == (number == signal.SIGKILL)
     if number != signal.SIGKILL:
         assert not (top / "next").exists()
+
+
+@pytest.mark.slow
+def test_a_plan_builds_on_the_steps_of_other_workers_and_fetch_reports_what_it_cannot_write(run):
+    site = """
+        - hosts: demo
+          gather_facts: false
+          tasks:
+            - copy: {content: "a\\n", dest: "{{ playbook_dir }}/made"}
+              delegate_to: demo2
+              when: inventory_hostname == 'demo1'
+            - lineinfile: {path: "{{ playbook_dir }}/made", line: "{{ item }}"}
+              loop: [b, c]
+              when: inventory_hostname == 'demo2'
+    """
+    run.write({"site.yml": site})
+    planned = run("plan", "site.yml")
+    assert (planned.code, planned.out) == (0, run("plan", "site.yml", "--executor", "local").out), planned.err
+    fetched = run("adhoc", "demo1", "-m", "fetch", "-a", f"src={run.root}/site.yml dest=site.yml/below flat=true")
+    assert fetched.code == 2
+    assert "cannot write" in fetched.out

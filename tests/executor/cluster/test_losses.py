@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import os
 import signal
 import socket
 import subprocess
 import threading
+import time
 from contextlib import contextmanager, suppress
 from itertools import takewhile
 
@@ -164,13 +166,18 @@ def test_a_restart_of_the_broker_loses_and_repeats_nothing(run, logged, broker, 
 
 
 @contextmanager
-def firewall(port):
-    """Yield a port that leads to `port`, and a function after which the connections that are open carry nothing."""
-    known, sockets = set(), []
+def firewall(port, rate=math.inf):
+    """Yield a port that leads to `port`, and a function after which the connections that are open carry nothing.
+
+    All connections share `rate` bytes a second.
+    """
+    known, sockets, line = set(), [], threading.Lock()
 
     def copy(source, sink):
         with suppress(OSError):
-            while data := source.recv(1 << 16):
+            while data := source.recv(4096):
+                with line:
+                    time.sleep(len(data) / rate)
                 if sink in known:
                     sink.sendall(data)
             if sink in known:
@@ -238,3 +245,22 @@ def test_a_worker_lets_go_if_the_controller_falls_silent(run):
         printed = controller.communicate()[0]
     assert has_let_go
     assert "lost the worker w1@local" in printed
+
+
+@slow
+@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, tmp_path):
+    tasks = [
+        {"copy": {"src": "large", "dest": "~/narrow"}},
+        {"shell": "echo ran >> {{ playbook_dir }}/log"},
+        {"fetch": {"src": "~/narrow", "dest": "back", "flat": True}},
+    ]
+    run.write({"site.yml": play(*tasks, hosts="demo1")})
+    (run.root / "large").write_bytes(large := os.urandom(600_000))
+    with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port, rate=50_000) as (port, _):
+        url = cluster.url_of("worker").replace(f":{cluster.port}?", f":{port}?")
+        start_worker(cluster, "far", tmp_path, PYPLAY_EXECUTOR=url, PYPLAY_EXECUTOR_TIMEOUT="10")
+        cluster.wait_for_workers()
+        done = run("site.yml", PYPLAY_EXECUTOR=cluster.url, PYPLAY_EXECUTOR_TIMEOUT="10")
+    assert done.code == 0, done.out + done.err
+    assert ((run.root / "back").read_bytes(), (run.root / "log").read_text()) == (large, "ran\n")

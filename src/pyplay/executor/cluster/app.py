@@ -19,20 +19,20 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import amqp
 from celery import signals
 from celery.backends.rpc import RPCBackend
 from celery.concurrency.thread import TaskPool
-from celery.worker.consumer import Consumer
 from celery.worker.control import control_command, inspect_command  # pyright: ignore[reportUnknownVariableType]
-from celery.worker.state import maybe_shutdown
 from kombu.entity import Exchange
 
 from pyplay import VERSION
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.executor.cluster.consumer import BackgroundEvents, PromptConsumer, lanes
 from pyplay.executor.cluster.nodes import PYTHON
 from pyplay.executor.cluster.requests import results_queue
 from pyplay.executor.cluster.responses import Request
-from pyplay.executor.cluster.server import SERVER_ERRORS, Server
+from pyplay.executor.cluster.server import SERVER_ERRORS, Server, connected, validity
 from pyplay.executor.cluster.sessions import Sessions
 from pyplay.executor.cluster.zones import DEFAULT_ZONE
 from pyplay.startup.dataclass import replace
@@ -62,8 +62,10 @@ class _Results(RPCBackend):
     retry_policy = {"max_retries": 2, "interval_start": 0, "interval_step": 0.5}  # noqa: RUF012  # as in the base class
 
     def store_result(self, *args: Any, **options: Any) -> Any:
-        with suppress(*SERVER_ERRORS):  # the controller will ask again
+        try:
             super().store_result(*args, **options)
+        except SERVER_ERRORS as error:  # the controller will ask again
+            logging.getLogger("pyplay").warning("A result was not sent: %s", _server.describe(error))
 
     def on_reply_declare(self, task_id: str) -> Any:
         return _server.to_declare(results_queue(_server, task_id.rpartition(".")[0]))
@@ -74,21 +76,6 @@ class _Threads(TaskPool):
 
     def __init__(self, *_: Any, **options: Any) -> None:
         super().__init__(_MAX_WAITING_TASKS, **options)
-
-
-class _Consumer(Consumer):
-    """Is back within a second of the broker. Celery's own waits longer after each attempt, and then for its peers."""
-
-    def __init__(self, *args: Any, **options: Any) -> None:
-        super().__init__(*args, **options | {"without_mingle": True, "without_gossip": True})
-
-    def ensure_connected(self, conn: Any) -> Any:
-        def report(error: Exception, _: float) -> None:
-            logging.getLogger("pyplay").warning("Cannot reach the cluster's server at %s: %s", _server, error)
-
-        conn.transport_options.pop("confirm_publish", None)  # each event would hold up the tasks for a round trip
-        conn.ensure_connection(report, interval_start=0.5, interval_step=0.5, interval_max=1, callback=maybe_shutdown)
-        return super().ensure_connected(conn)
 
 
 _server = _checked_server()
@@ -110,10 +97,13 @@ app.conf.update(
 )
 if _server.scheme == "amqps":  # results have no heartbeat, so only this shows that their connection has died
     app.conf.broker_transport_options["confirm_publish"] = True
+else:
+    app.events.dispatcher_cls = BackgroundEvents
+    app.steps["consumer"].add(lanes(_own_queue))
 
 
-def _answer(session: str, number: int, data: str, confirmed: int) -> str | None:
-    answer = _sessions.answer(session, Request(number, b64decode(data), confirmed))
+def _answer(session: str, number: int, data: str, confirmed: int, limit: int) -> str | None:
+    answer = _sessions.answer(session, Request(number, b64decode(data), confirmed, limit))
     return None if answer is None else b64encode(answer).decode()
 
 
@@ -122,19 +112,19 @@ def open_session(session: str, number: int, key: str, timeout: float) -> str | N
     """Start a session for a controller with this public `key` and `executor_timeout`. Return the session's key."""
     times = replace(_server, timeout=timeout)
     _sessions.open(session, times.lease, times.interval / 2)
-    return _answer(session, number, key, 0)
+    return _answer(session, number, key, 0, 0)
 
 
 @app.task(name="pyplay.round", resultrepr_maxsize=16)
-def run_round(session: str, number: int, data: str, confirmed: int) -> str | None:
+def run_round(session: str, number: int, data: str, confirmed: int, limit: int) -> str | None:
     """Start a round, and return the first messages about it."""
-    return _answer(session, number, data, confirmed)
+    return _answer(session, number, data, confirmed, limit)
 
 
-@app.task(name="pyplay.collect", send_events=False)  # on Redis, events hold up the next task for a round trip
-def collect(session: str, number: int, data: str, confirmed: int) -> str | None:
+@app.task(name="pyplay.collect", send_events=False)
+def collect(session: str, number: int, data: str, confirmed: int, limit: int) -> str | None:
     """Deliver any other messages, such as files, and return the session's next ones."""
-    return _answer(session, number, data, confirmed)
+    return _answer(session, number, data, confirmed, limit)
 
 
 @app.task(name="pyplay.close", ignore_result=True)
@@ -145,7 +135,7 @@ def close_session(session: str) -> None:
 
 @inspect_command()
 def pyplay_describe(state: Any) -> dict[str, Any]:
-    """Return this node's queue, versions, zones and runs, and its number of processes for each run."""
+    """Return this node's queue, versions, zones, runs and health, and its number of processes for each run."""
     return {
         "queue": _QUEUE,
         "version": VERSION,
@@ -153,8 +143,16 @@ def pyplay_describe(state: Any) -> dict[str, Any]:
         "zones": sorted(state.app.amqp.queues.consume_from.keys() - {_QUEUE}),
         "processes": state.consumer.controller.concurrency,
         "runs": _sessions.runs,
+        "fault": _sessions.fault(),
+        "certificate": _certificate_dates(),
         "is_stopping": _sessions.is_stopping,
     }
+
+
+def _certificate_dates() -> list[str]:
+    with suppress(OSError, ValueError):  # it may be being renewed
+        return [date.isoformat() for date in validity(_server.files[1])]
+    return []
 
 
 @control_command()
@@ -171,13 +169,27 @@ def prepare(sender: Any, **_: Any) -> None:
         sys.exit("error: name the server only in PYPLAY_EXECUTOR, not with --broker or CELERY_BROKER_URL")
     if (key := os.environ.get("PYPLAY_WORKER_KEY")) and not os.access(Path(key).expanduser(), os.R_OK):
         sys.exit(f"error: cannot read {key}; correct PYPLAY_WORKER_KEY")
+    if _server.scheme == "amqps" and _is_taken(sender.hostname):
+        sys.exit(
+            f"error: a worker named {sender.hostname} is already running; on RabbitMQ, give each a unique --hostname"
+        )
     parent = os.environ.get("PYPLAY_WORKER_FILES") or (_MEMORY if os.access(_MEMORY, os.W_OK) else None)
     try:
         _sessions = Sessions(parent)
     except OSError as error:
         sys.exit(f"error: cannot create a directory in {parent}: {error.strerror}; correct PYPLAY_WORKER_FILES")
-    sender.pool_cls, sender.consumer_cls = _Threads, _Consumer
+    sender.pool_cls, sender.consumer_cls = _Threads, PromptConsumer
     app.amqp.queues.select_add(_own_queue)
+
+
+def _is_taken(name: str) -> bool:
+    """Whether a live worker holds RabbitMQ's control queue for `name`. One that has crashed loses it in a moment."""
+    with suppress(*SERVER_ERRORS), connected(app) as connection:
+        try:
+            connection.channel().queue_declare(app.control.mailbox.get_queue(name).name, passive=True)
+        except amqp.ResourceLocked:
+            return bool(app.control.ping([name], timeout=_server.interval, connection=connection))
+    return False
 
 
 @signals.worker_ready.connect

@@ -13,8 +13,10 @@ import itertools
 import pickle
 import struct
 import threading
+import zlib
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from pyplay.config.settings import Settings
@@ -26,11 +28,12 @@ from pyplay.source.vault import VaultSecrets
 from pyplay.templating.undefined import Undefined, UndefinedUse
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
+    from collections.abc import Awaitable, Callable, Collection
 
 _HEADER = struct.Struct(">BQ")  # the kind of message, and the number of a call or of an object
 _CALL, _CAST, _REPLY, _FORGET = range(4)
 _ROOT = 0
+_MAX_UNAWAITED_BYTES = 1 << 19
 _objects: dict[int, Any] = {}  # what the other side has references to
 _numbers = itertools.count(_ROOT + 1)
 counterparts: dict[str, Any] = {}
@@ -47,6 +50,19 @@ def reduce_vault(vault: VaultSecrets) -> Any:
     if vault.secrets and vault == counterparts.get("vault"):
         return counterpart, ("vault",)
     return vault.__reduce_ex__(pickle.HIGHEST_PROTOCOL)
+
+
+def compressed(message: bytes) -> bytes:
+    """Return `message` for `expanded`. A sample shows whether to compress it, because large files seldom gain."""
+    sample = message[len(message) // 2 :][:4096]
+    if len(sample) > 256 and len(zlib.compress(sample, 1)) < 0.9 * len(sample):
+        return b"\1" + zlib.compress(message, 1)
+    return b"\0" + message
+
+
+def expanded(data: bytes) -> bytes:
+    """Return the message that was `compressed`."""
+    return zlib.decompress(data[1:]) if data[0] else data[1:]
 
 
 class Shared:
@@ -78,7 +94,7 @@ class Remote:
 
     def __del__(self) -> None:
         if self._number != _ROOT:
-            self._peer.send(_FORGET, self._number)
+            self._peer.send(_FORGET, self._number, can_wait=True)
 
 
 def _own_object(number: int) -> Any:
@@ -99,13 +115,40 @@ class Method:
         """Call it without blocking the event loop."""
         return outcome_of(await asyncio.wrap_future(self._peer.call(self.request(*args, **options))))
 
-    def cast(self, *args: Any) -> None:
-        """Call it without waiting for a result. Such calls are made in order."""
-        self._peer.send(_CAST, 0, self.request(*args))
+    def cast(self, *args: Any, can_wait: bool = False) -> None:
+        """Call it without waiting for a result. Such calls are made in order. One that `can_wait` joins a later one."""
+        self._peer.send(_CAST, 0, self.request(*args), can_wait=can_wait)
 
     def request(self, *args: Any, **options: Any) -> bytes:
         """Return the message for `Peer.call`."""
         return dumps((self._owner, self._name, args, options))
+
+
+class Pipelined:
+    """A `Remote` whose `unawaited` methods return at once. A later call raises their errors.
+
+    The other side must run its methods in order.
+    """
+
+    def __init__(self, peer: Peer, remote: Remote, unawaited: Collection[str]) -> None:
+        self._peer, self._remote, self._unawaited = peer, remote, unawaited
+        self._pending: list[Future[bytes]] = []
+        self._pending_bytes = 0
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        return partial(self._call, name)
+
+    def _call(self, name: str, *args: Any, **options: Any) -> Any:
+        request = getattr(self._remote, name).request(*args, **options)
+        self._pending_bytes += len(request)
+        if name in self._unawaited and self._pending_bytes < _MAX_UNAWAITED_BYTES:
+            self._pending.append(self._peer.call(request, can_wait=True))
+            return None
+        reply, earlier = self._peer.call(request).result(), self._pending
+        self._pending, self._pending_bytes = [], 0
+        for each in earlier:
+            outcome_of(each.result())
+        return outcome_of(reply)
 
 
 class Peer:
@@ -118,7 +161,7 @@ class Peer:
     current: ClassVar[Peer]
 
     def __init__(
-        self, send: Callable[[bytes], None], root: object, *, calls: Callable[..., object], casts: Callable[..., object]
+        self, send: Callable[..., None], root: object, *, calls: Callable[..., object], casts: Callable[..., object]
     ) -> None:
         Peer.current, _objects[_ROOT] = self, root
         self._send, self._calls, self._casts = send, calls, casts
@@ -128,11 +171,11 @@ class Peer:
         self._failure = b""
         self.root: Any = Remote(_ROOT, {})
 
-    def send(self, kind: int, number: int, data: bytes = b"") -> None:
+    def send(self, kind: int, number: int, data: bytes = b"", *, can_wait: bool = False) -> None:
         """Send one message."""
-        self._send(_HEADER.pack(kind, number) + data)
+        self._send(_HEADER.pack(kind, number) + data, can_wait=can_wait)
 
-    def call(self, request: bytes) -> Future[bytes]:
+    def call(self, request: bytes, *, can_wait: bool = False) -> Future[bytes]:
         """Send a request, and return its future reply for `outcome_of`."""
         number, reply = next(_numbers), Future[bytes]()
         with self._lock:
@@ -140,7 +183,7 @@ class Peer:
                 reply.set_result(self._failure)
             else:
                 self._waiting[number] = reply
-                self.send(_CALL, number, request)
+                self.send(_CALL, number, request, can_wait=can_wait)
         return reply
 
     def take(self, message: bytes) -> None:

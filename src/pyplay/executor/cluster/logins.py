@@ -21,7 +21,7 @@ from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Awaitable, Callable, Sequence
 
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import SshTarget
@@ -33,19 +33,24 @@ _HOST_BOUND = b"publickey-hostbound-v00@openssh.com"
 
 
 class ForwardedCredentials:
-    """Asks the controller's `LoginService`. Implements `Credentials`. A worker with an `own_key` offers only that."""
+    """Implements `Credentials`: `ask` calls a method of the `LoginService`. With an `own_key`, only that is offered."""
 
-    def __init__(self, service: Any, own_key: str) -> None:
-        self._service, self._own_key, self._own_keys = service, own_key, KeyStore()
+    def __init__(self, ask: Callable[..., Awaitable[Any]], own_key: str) -> None:
+        self._ask, self._own_key, self._own_keys = ask, own_key, KeyStore()
+        # The answers that came with a target. Each is used once: a second attempt may follow a newly trusted key.
+        self._known: dict[SshTarget, Any] = {}
+        self._offers: dict[ConnectionOptions, Any] = {}
 
     async def target(self, options: ConnectionOptions) -> SshTarget:
         """See `Credentials`."""
-        target = await self._service.target.later(options)
-        return replace(target, gssapi=False, control_path=None, forward_agent=False)
+        target, known, self._offers[options] = await self._ask("prepare", options, not self._own_key)
+        target = replace(target, gssapi=False, control_path=None, forward_agent=False)
+        self._known[target] = known
+        return target
 
     async def known_keys(self, target: SshTarget) -> KnownKeys:
         """See `Credentials`."""
-        lists, places = await self._service.known_keys.later(target)
+        lists, places = self._known.pop(target, None) or await self._ask("known_keys", target)
         return KnownKeys(**{name: list(map(asyncssh.import_public_key, lists[name])) for name in lists}, places=places)
 
     async def offer(self, target: SshTarget, options: ConnectionOptions) -> OfferedKeys:
@@ -53,12 +58,12 @@ class ForwardedCredentials:
         if self._own_key:
             own = replace(target, identities=(self._own_key,), certificates=(), agent=None, keychain=False)
             return await self._own_keys.offer(own, replace(options, private_key=None, passphrase=None))
-        signers, tried, skipped = await self._service.offer.later(options)
+        signers, tried, skipped = self._offers.pop(options, None) or await self._ask("offer", options)
         return OfferedKeys([_ForwardedKey(signer) for signer in signers], tried, skipped)
 
     async def decide_trust(self, options: ConnectionOptions, target: SshTarget, key: asyncssh.SSHKey) -> bool:
         """See `Credentials`."""
-        return await self._service.decide_trust.later(options, target, key.export_public_key())
+        return await self._ask("decide_trust", options, target, key.export_public_key())
 
     async def close(self) -> None:
         """See `Credentials`."""
@@ -90,6 +95,11 @@ class LoginService:
         self._credentials, self._zones, self._zone_of = credentials, zones, zone_of
         self._jump_hosts: set[ConnectionOptions] = set()
         self._targets: dict[ConnectionOptions, SshTarget] = {}  # the logins that the worker may make
+
+    async def prepare(self, options: ConnectionOptions, needs_keys: bool) -> tuple[Any, ...]:  # noqa: FBT001  # see `Relay.login`
+        """Return the results of `target`, `known_keys` and `offer` together."""
+        target = await self.target(options)
+        return target, await self.known_keys(target), await self.offer(options) if needs_keys else None
 
     async def target(self, options: ConnectionOptions) -> SshTarget:
         """Permit a login, and return its parameters. Raises NeedsSsh if the controller must make it instead."""

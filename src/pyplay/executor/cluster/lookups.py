@@ -37,7 +37,7 @@ class ForwardedLookups(Mapping[str, "Callable[..., Any]"]):
         lookup, short = self._lookups[name], short_name(name)
         if short in REPEATABLE and lookup is LOOKUPS[short]:
             return lookup
-        return _ForwardedLookup(self._service, self._view, name)
+        return _ForwardedLookup(self._service, self._view, name, lookup)
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._lookups)
@@ -47,12 +47,13 @@ class ForwardedLookups(Mapping[str, "Callable[..., Any]"]):
 
 
 class _ForwardedLookup:
-    def __init__(self, service: Any, view: ControllerView, name: str) -> None:
-        self._service, self._view, self._name = service, view, name
+    def __init__(self, service: Any, view: ControllerView, name: str, own: Callable[..., Any]) -> None:
+        self._service, self._view, self._name, self._own = service, view, name, own
 
     @cached_property
     def pyplay_lazy(self) -> bool:
-        return self._service.is_lazy(self._name)
+        is_built_in = self._own is LOOKUPS.get(short_name(self._name))
+        return is_lazy(self._own) if is_built_in else self._service.is_lazy(self._name)
 
     def __call__(self, terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
         templar = call.templar

@@ -9,7 +9,6 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay import VERSION
-from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.executor.cluster.server import SERVER_ERRORS, connected
 from pyplay.startup.dataclass import dataclass
@@ -21,6 +20,8 @@ if TYPE_CHECKING:
 
 PYTHON = "{}.{}".format(*sys.version_info)
 """Both sides need the same: their pickles name parts of the standard library that move between versions."""
+Replies = list[tuple[str, dict[str, Any]]]
+"""The name and the reply of each node that has answered, by name."""
 _QUIET_SECONDS = 0.5  # after which no further node is expected to answer
 
 
@@ -44,34 +45,43 @@ def find_nodes(
     seconds: float = 0,
     run: str = "",
 ) -> list[Node]:
-    """Return the nodes that can take part in `run`, and `warn` of the others. Raises OptionsError.
+    """Return the nodes that can take part in `run`, and `warn` of the others. See `await_replies`."""
+    replies = await_replies(server, zones, seconds, run)
+    for name, reply in replies:
+        if why := why_unfit(reply, run):
+            warn(Diagnostic("worker-refused", f"the worker {name} is not used: it {why}", severity=Severity.WARNING))
+    return fit_nodes(replies, run)
 
-    It asks again for up to `seconds`, until there is a node, and one for each of `zones`.
+
+def fit_nodes(replies: Replies, run: str = "") -> list[Node]:
+    """Return the nodes that can take part in `run`."""
+    fit = [(name, reply) for name, reply in replies if not why_unfit(reply, run)]
+    return [Node(name, reply["queue"], tuple(reply["zones"]), reply["processes"]) for name, reply in fit]
+
+
+def await_replies(
+    server: Server, zones: Collection[str], seconds: float, run: str = "", quiet: float = _QUIET_SECONDS
+) -> Replies:
+    """Have the nodes describe themselves. Raises OptionsError.
+
+    It asks again for up to `seconds`, until there is a fit node, and one for each of `zones`.
     """
-    deadline, quiet = time.monotonic() + seconds, _QUIET_SECONDS
+    deadline = time.monotonic() + seconds
     while True:
         try:
             replies = _describe(server, quiet)
         except SERVER_ERRORS as error:
             if time.monotonic() > deadline:
-                raise OptionsError.of("executor", f"cannot reach the cluster's server at {server}: {error}") from None
+                raise server.error_for(error) from None
             time.sleep(_QUIET_SECONDS)
             continue
-        served = {zone for _, reply in replies if not _why_unfit(reply, run) for zone in reply["zones"]}
+        served = {zone for node in fit_nodes(replies, run) for zone in node.zones}
         if (served and served.issuperset(zones)) or time.monotonic() > deadline:
-            break
+            return replies
         quiet = min(2 * quiet, server.interval)
-    nodes: list[Node] = []
-    for name, reply in replies:
-        if why := _why_unfit(reply, run):
-            warn(Diagnostic("worker-refused", f"the worker {name} is not used: it {why}", severity=Severity.WARNING))
-        else:
-            nodes.append(Node(name, reply["queue"], tuple(reply["zones"]), reply["processes"]))
-    return nodes
 
 
-def _describe(server: Server, quiet: float) -> list[tuple[str, dict[str, Any]]]:
-    """Return the name and the reply of each node that answers, by name."""
+def _describe(server: Server, quiet: float) -> Replies:
     app = server.celery()
     polling = {"polling_interval": 0.05} if server.scheme == "rediss" else {}  # closing waits for the last poll
     with connected(app, transport_options=polling) as connection:
@@ -81,9 +91,12 @@ def _describe(server: Server, quiet: float) -> list[tuple[str, dict[str, Any]]]:
     return sorted((item for reply in replies for item in reply.items()), key=lambda item: item[0])
 
 
-def _why_unfit(reply: dict[str, Any], run: str) -> str:
+def why_unfit(reply: dict[str, Any], run: str = "") -> str:
+    """Return why the node that gave `reply` cannot take part in `run`, or "" if it can."""
     if reply.get("version") != VERSION:
         return f"runs pyplay {reply.get('version')}, not {VERSION}"
     if reply.get("python") != PYTHON:
         return f"runs on Python {reply.get('python')}, not {PYTHON}"
+    if reply.get("fault"):
+        return reply["fault"]
     return "is stopping" if reply["is_stopping"] and run not in reply["runs"] else ""

@@ -15,24 +15,31 @@ from contextlib import nullcontext, suppress
 from functools import partial
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.contract.executor import Notice
 from pyplay.diagnostics.model import Severity
 from pyplay.executor.cluster import tunnels
-from pyplay.executor.cluster.calls import Peer, Shared, dumps, reduce_vault
-from pyplay.executor.cluster.files import NotingView, SourceForecast
+from pyplay.executor.cluster.bundles import Bundle, Bundler, NotingView, noting
+from pyplay.executor.cluster.calls import Peer, Shared, compressed, dumps, expanded, reduce_vault
+from pyplay.executor.cluster.environment import outline
+from pyplay.executor.cluster.files import is_installed
 from pyplay.executor.cluster.lookups import LookupService
+from pyplay.executor.cluster.read_ahead import Readers
 from pyplay.executor.cluster.requests import Requests
+from pyplay.executor.cluster.rounds import certain_reads
 from pyplay.executor.cluster.variable_feed import HOLDS_VAULT, VariableFeed, without_variables
 from pyplay.executor.cluster.zones import is_planned, zone_of
+from pyplay.executor.forecast import will_connect
 from pyplay.executor.frames import FrameReader, frame
 from pyplay.executor.wire import Bug, CancelAll, Define, PromptAnswer, Records, RunRound, Unopened
 from pyplay.executor.worker import RemotePrompter, run_worker
-from pyplay.executor.worker_setup import setup_of
+from pyplay.executor.worker_setup import load_for_hosts, setup_of
+from pyplay.shipping.reject_list import DEFAULT_FILE
 from pyplay.source import inputs
 from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import replace
+from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
 from pyplay.tasks.run_mode import PLAIN_MODE
@@ -62,9 +69,12 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
     inputs.view().take_records()  # the controller already has them
     # A plan's mode would check each lookup a second time.
     planned, log = is_planned(worker_inputs.options), fds[0]
-    noting = NotingView()
-    view = inputs.install(inputs.view() if planned else noting)
-    setup = setup_of(replace(worker_inputs, mode=PLAIN_MODE) if planned else worker_inputs, log)
+    noting_view = cast("inputs.InputView", NotingView(inputs.view(), is_installed))
+    view = inputs.install(noting_view)
+    with noting() as bundle:  # the session sets itself up in the same way
+        setup = setup_of(replace(worker_inputs, mode=PLAIN_MODE) if planned else worker_inputs, log)
+        inputs.on_controller(os.path.exists, worker_inputs.settings.plugin_filters_cfg or DEFAULT_FILE)
+    load_for_hosts(contacts_host=False, connects=will_connect(worker_inputs))  # once, for all relays
     inputs.install(view)
 
     def run(channel: socket.socket) -> None:
@@ -76,9 +86,10 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
             own.transport = partial(tunnels.ControllerConnector, partial(_zone_in, own, own.variables.basedir))
             run_worker(channel, own)
         else:
+            inputs.install(noting_view)
             feed = VariableFeed(setup, log, worker_inputs.roles.values())
             relay = partial(Relay, setup, node, feed, Requests(server, node, session))
-            asyncio.run(_relay(channel, relay, worker_inputs, noting.replies))
+            asyncio.run(_relay(channel, relay, worker_inputs, bundle))
 
     return run
 
@@ -126,7 +137,7 @@ class Relay:
         self._loop, self._threads = asyncio.get_running_loop(), ThreadPoolExecutor(_MAX_THREADS)
         self.ended: asyncio.Future[str] = self._loop.create_future()  # the reason, or "" after an orderly end
         self._peer = Peer(self._send, self, calls=self._soon, casts=self._soon)
-        self._worker, self._rounds, self._sources = self._peer.root, 0, SourceForecast()
+        self._worker, self._rounds, self._bundler = self._peer.root, 0, Bundler(Readers(setup.search).read)
         # The secrets that the controller had found when the run began, until a message contains them.
         self._secrets = {text.encode("utf-8", "surrogatepass"): text for text in setup.environment.secrets}
         setup.shared_tasks.codec.encode_as(VaultSecrets, reduce_vault)
@@ -159,7 +170,7 @@ class Relay:
 
     def _pass_on(self, payload: bytes) -> None:
         """Take note of a message from the pool, and pass it on if it is for the worker."""
-        shared, variables, files = self._setup.shared_tasks, b"", ()
+        shared, variables, bundle = self._setup.shared_tasks, b"", None
         match message := shared.codec.decode(payload):
             case PromptAnswer(number) if number < 0:
                 self._prompter.answer(replace(message, number=-number))
@@ -167,18 +178,21 @@ class Relay:
             case Define(tasks, roles):
                 self._feed.withhold([*(task.role for task in tasks), *chain(*roles.values())])
                 payload = shared.codec.encode(message)
-                shared.learn(message)
+                with noting() as of_roles, suppress(OSError):
+                    shared.learn(message)
+                    self._setup.search.list_folders()
+                self._worker.learn.cast(of_roles, can_wait=True)
             case RunRound(work):
                 play = shared.plays[(task := shared.tasks[work.task_id]).play_id]
-                self._basedir, files = play.basedir, self._sources.of(play, task)
+                self._basedir, bundle = play.basedir, self._bundler.answer(certain_reads(play, task))
                 variables, self._rounds = frame(shared.codec.encode(self._feed.before(work))), self._rounds + 1
                 payload = shared.codec.encode(message) if HOLDS_VAULT in payload else payload
                 self.requests.begin_round(f"round={self._rounds}, hosts={len(work.hosts)}")
             case _:
                 pass
-        self._worker.deliver.cast(variables + frame(payload), *files)
+        self._worker.deliver.cast(variables + frame(payload), bundle, can_wait=isinstance(message, Define))
 
-    def connect(self, run: WorkerInputs, setup_replies: dict[bytes, bytes]) -> None:
+    def connect(self, run: WorkerInputs, bundle: Bundle) -> None:
         """Open the session, and send it the run without the variables of hosts, and without passwords."""
         bare = replace(
             run,
@@ -190,13 +204,20 @@ class Relay:
         )
         lookups = Shared(LookupService(self._setup, self._in_thread, self._feed.catch_up))
         feed = Shared(self._feed, has_cache=self._setup.variables.store.cache is not None)
-        self._worker.begin.cast(dumps(bare), setup_replies, _time_zone(), lookups, feed)
-        self.requests.start(self._peer.take, lambda reason: (self._peer.fail(reason), self._soon(self._end, reason)))
+        pickled = dumps(bare)  # before the next reads, which a plan records
+        with noting() as listings, suppress(OSError):
+            self._setup.search.list_folders()
+        self._worker.learn.cast(listings)
+        self._worker.begin.cast(pickled, bundle, (_time_zone(), outline(run.vault)), lookups, feed)
+        self.requests.start(
+            lambda message: self._peer.take(expanded(message)),
+            lambda reason: (self._peer.fail(reason), self._soon(self._end, reason)),
+        )
 
-    def _send(self, message: bytes) -> None:
+    def _send(self, message: bytes, *, can_wait: bool) -> None:
         if texts := [self._secrets.pop(text, "") for text in list(self._secrets) if text in message]:
             self._worker.mask.cast(texts)
-        self.requests.send(message)
+        self.requests.send(compressed(message), can_wait=can_wait)
 
     def _soon(self, function: Callable[..., object], *args: Any) -> None:
         with suppress(RuntimeError):  # the loop has closed
@@ -236,19 +257,31 @@ class Relay:
         self._write(frames)
 
     def call(self, circumstances: Any, function: Callable[..., Any], *args: Any) -> Awaitable[Any]:
-        """See `InputView.on_controller`."""
+        """Return `function(*args)`."""
         return self._in_thread(circumstances, function, *args)
+
+    def answer(self, circumstances: Any, *args: Any) -> Awaitable[Bundle]:
+        """See `Bundler`."""
+        return self._in_thread(circumstances, self._bundler.answer, *args)
+
+    def renew(self, circumstances: Any, *args: Any) -> Awaitable[Bundle | None]:
+        """See `Bundler`."""
+        return self._in_thread(circumstances, self._bundler.renew, *args)
 
     def create(self, circumstances: Any, factory: Callable[..., Any], *args: Any) -> Shared:
         """See `InputView.create_on_controller`."""
         with circumstances():
             return Shared(factory(*args))
 
-    def logins(self) -> Shared:
-        """Return the `LoginService`."""
+    def login(self, method: str, *args: Any) -> Awaitable[Any]:
+        """Call a method of the `LoginService`."""
+        return getattr(self._logins, method)(*args)
+
+    @cached_property
+    def _logins(self) -> Any:
         from pyplay.executor.cluster.logins import LoginService  # noqa: PLC0415  # imports asyncssh
 
-        return Shared(LoginService(self.connector.credentials, self._node.zones, self._zone_of))
+        return LoginService(self.connector.credentials, self._node.zones, self._zone_of)
 
     def open_tunnel(self, options: ConnectionOptions, reason: str) -> Awaitable[Shared]:
         """Make a connection that the worker cannot make, for `reason`. Raises HostUnreachable."""

@@ -2,7 +2,7 @@
 
 The tasks of a session are numbered, and each carries a batch of messages, which may be empty. The session keeps the
 newest task waiting until it has something to say (see `responses`), and one task is always under way. A task without an
-answer is sent again under the same id. This is the long polling of BOSH (XEP-0124), with tasks as the requests.
+answer is sent again under the same id (see `pacing`). This is the long polling of BOSH (XEP-0124).
 """
 
 # pyright: reportUnknownMemberType=false, reportMissingTypeStubs=false
@@ -13,30 +13,42 @@ import queue
 import threading
 import time
 from base64 import b64decode, b64encode
-from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from kombu.messaging import Consumer
 
 from pyplay.executor.cluster.cipher import Cipher
-from pyplay.executor.cluster.responses import BATCH_BYTES
+from pyplay.executor.cluster.pacing import BatchSize, next_repeat
+from pyplay.executor.cluster.responses import Deferred
 from pyplay.executor.cluster.server import SERVER_ERRORS, abandon, connect
 from pyplay.executor.frames import FrameReader, frame
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Generator
 
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.cluster.server import Server
 
 _MAX_UNANSWERED = 4
-_LINGER_SECONDS = 0.003  # an answer often leads to a message, which then needs no task of its own
+_MIN_LINGER_SECONDS, _MAX_LINGER_SECONDS = 0.005, 0.05
 _RETRY_SECONDS = 0.5
 
 
 def results_queue(server: Server, session: str) -> Any:
     """Return the queue for the results of a session's tasks."""
     return server.queue(f"pyplay.results.{session}", auto_delete=True)
+
+
+class _Sent(NamedTuple):
+    """A task that was first sent at `time`. `size` is that of its batch if that is full, and `limit` of its answer."""
+
+    task: str
+    arguments: list[Any]
+    title: str
+    time: float
+    size: int
+    limit: int
 
 
 class Requests:
@@ -47,9 +59,16 @@ class Requests:
         self._tasks, self._results = server.queue(node.queue), results_queue(server, name)
         self._events = queue.SimpleQueue[bytes | str | dict[str, Any]]()  # messages, titles of rounds, and results
         self._cipher, self._frames, self._unsent = Cipher(), FrameReader(), bytearray()
-        self._unanswered: dict[int, tuple[str, list[Any], str]] = {}  # by number: the task, its arguments and title
+        self._unanswered: dict[int, _Sent] = {}  # by number
         self._early: dict[int, str | None] = {}  # results that have overtaken another; None if the session has ended
-        self._answered, self._last_error = 0, ""
+        self._answered, self._is_urgent = 0, False
+        self._fault = ""  # the last error since the session was heard
+        self._outgoing, self._incoming = BatchSize(server.interval), BatchSize(server.interval)
+        self._round_trip, self._slowness = (
+            server.interval,
+            0.0,
+        )  # the seconds of the quickest task, and the last full one
+        self._heard = self._repeat_at = 0.0
         self._title, self._has_round, self._has_more, self._has_finished = "", False, False, False
         self._connection: Any = None
         self._is_listening, self._has_ended = threading.Event(), threading.Event()
@@ -75,9 +94,9 @@ class Requests:
         for work in (self._listen, run):
             threading.Thread(target=work, daemon=True).start()
 
-    def send(self, message: bytes) -> None:
+    def send(self, message: bytes, *, can_wait: bool = False) -> None:
         """Queue a message. This is safe in any thread, and in a finalizer."""
-        self._events.put(frame(message))
+        self._events.put(Deferred(frame(message)) if can_wait else frame(message))
 
     def begin_round(self, title: str) -> None:
         """Say that the next message starts a round. Celery's monitors show its `title`, which is not encrypted."""
@@ -88,78 +107,127 @@ class Requests:
         patience = self._server.lease + 1  # by then, the session has stopped by itself
         self._reconnect()
         self._is_listening.wait(interval)
-        self._submit("pyplay.open", self._cipher.public, self._server.timeout)
-        heard = sent = time.monotonic()
+        self._submit("pyplay.open", self._cipher.public, 0, self._server.timeout)
+        self._note_life()
         while self._unanswered or not self._has_finished:
-            self._take_events(max(0, sent + interval - time.monotonic()) if self._unanswered else _LINGER_SECONDS)
-            is_idle = not self._unanswered
+            # An answer often leads to a message. To wait for that saves an empty task.
+            linger = min(max(self._round_trip / 2, _MIN_LINGER_SECONDS), _MAX_LINGER_SECONDS)
+            until = min(self._repeat_at, self._heard + patience)
+            self._take_events(until - time.monotonic() if self._unanswered else linger)
+            self._is_urgent |= not self._unanswered
             while self._answered in self._early:
                 if (result := self._early.pop(self._answered)) is None and not self._has_finished:
                     return "it has ended the session"
                 self._take_result(result or "", on_message)
-                heard = sent = time.monotonic()
+                self._note_life()
             if self._has_finished:
-                if time.monotonic() > heard + interval:
+                if time.monotonic() >= self._repeat_at:
                     break
-            elif time.monotonic() > heard + patience:
-                return f"it was silent for {patience:g} s{self._last_error}"
-            elif time.monotonic() > sent + interval:
-                self._reconnect()  # the connection may have died without notice
-                for number in self._unanswered:
-                    self._publish_task(number)
-                sent = time.monotonic()
+            elif time.monotonic() >= self._heard + patience:
+                return self._fault or f"it was silent for {patience:g} s"
+            elif time.monotonic() >= self._repeat_at:
+                self._repeat()
             elif self.is_open:
-                while len(self._unanswered) < _MAX_UNANSWERED and (self._unsent or self._has_more or is_idle):
+                while len(self._unanswered) < _MAX_UNANSWERED and (self._is_urgent or self._has_more):
                     self._submit_batch()
-                    is_idle = False
         return ""
 
+    def _note_life(self) -> None:
+        self._heard, self._fault = time.monotonic(), ""
+        self._repeat_at = self._heard + next_repeat(0, self._slowness, self._server.interval, self._server.timeout)
+
+    def _repeat(self) -> None:
+        """Send the tasks that have no result again, on a new connection: the old may have died without notice."""
+        if self._connection is not None and self._server.scheme == "amqps":
+            with self._noting_faults(), suppress(TimeoutError):  # RabbitMQ objects to a message only afterwards
+                self._connection.drain_events(timeout=0.01)
+        self._reconnect()
+        for number in sorted(self._unanswered.keys() - self._early.keys()):
+            self._publish_task(number)
+        silence, interval = time.monotonic() - self._heard, self._server.interval
+        self._repeat_at = self._heard + next_repeat(silence, self._slowness, interval, self._server.timeout)
+        if self._connection is None:  # nothing has burdened the line
+            self._repeat_at = time.monotonic() + interval
+
+    @contextmanager
+    def _noting_faults(self) -> Generator[None]:
+        try:
+            yield
+        except SERVER_ERRORS as error:
+            self._fault = self._server.describe(error)
+            self._disconnect()
+
     def _take_events(self, seconds: float) -> None:
+        """Wait up to `seconds` for a result or an urgent message, and take all events that have come."""
+        deadline = time.monotonic() + seconds
         with suppress(queue.Empty):
-            event = self._events.get(timeout=seconds)
             while True:
-                if isinstance(event, bytes):
-                    self._unsent += event
-                elif isinstance(event, str):
+                event = self._events.get(timeout=max(0, deadline - time.monotonic()))
+                if isinstance(event, str):
                     self._title, self._has_round = event, True
                     event = self._events.get()  # its message
-                    continue
-                elif event["status"] != "SUCCESS":  # that says nothing about the session, so the task is sent again
-                    self._last_error = f"; its last error was {event['result']}"
-                elif (number := int(event["task_id"].rpartition(".")[2])) in self._unanswered:
-                    self._early.setdefault(number, event["result"])
-                event = self._events.get_nowait()
+                if isinstance(event, bytes):
+                    self._unsent += event
+                    if not isinstance(event, Deferred):  # the replies to one batch of questions come close together
+                        self._is_urgent = True
+                        gathering = 0 if self._has_round else min(self._round_trip / 16, _MAX_LINGER_SECONDS)
+                        deadline = min(deadline, time.monotonic() + gathering)
+                elif isinstance(event, dict):
+                    self._note_result(event)
+                    deadline = 0
+
+    def _note_result(self, event: dict[str, Any]) -> None:
+        number = int(event["task_id"].rpartition(".")[2])
+        if event["status"] != "SUCCESS":  # that says nothing about the session, so the task is sent again
+            self._fault = f"it fails with {event['result']}"
+        elif number in self._unanswered and number not in self._early:
+            self._early[number] = event["result"]
+            self._note_life()
 
     def _take_result(self, result: str, on_message: Callable[[bytes], object]) -> None:
         """Handle the result of the oldest task."""
+        sent = self._unanswered.pop(self._answered)
+        seconds = time.monotonic() - sent.time
+        self._round_trip = min(self._round_trip, seconds)
         if self._answered == 0:
             self._cipher.agree(b64decode(result))
         elif not self._has_finished:
             batch = self._cipher.decrypt(self._answered, b64decode(result))
-            self._has_finished, self._has_more = bool(batch[0]), len(batch) > BATCH_BYTES
+            self._has_finished, self._has_more = bool(batch[0]), len(batch) > sent.limit
+            if sent.size:
+                self._outgoing.adapt(sent.size, seconds, self._round_trip)
+            if self._has_more:
+                self._incoming.adapt(sent.limit, seconds, self._round_trip)
+            self._slowness = seconds if sent.size or self._has_more else max(self._round_trip, self._slowness / 2)
             for message in self._frames.feed(batch[1:]):
                 on_message(message)
-        del self._unanswered[self._answered]
         self._answered += 1
 
     def _submit_batch(self) -> None:
-        batch = self._cipher.encrypt(self._answered + len(self._unanswered), bytes(self._unsent[:BATCH_BYTES]))
-        del self._unsent[:BATCH_BYTES]
-        self._submit("pyplay.round" if self._has_round else "pyplay.collect", batch, self._answered)
-        self._has_round, self._has_more = False, self._has_more and len(self._unanswered) < _MAX_UNANSWERED
+        size = self._outgoing.limit
+        batch = self._cipher.encrypt(self._answered + len(self._unanswered), bytes(self._unsent[:size]))
+        del self._unsent[:size]
+        task = "pyplay.round" if self._has_round else "pyplay.collect"
+        self._submit(task, batch, size if self._unsent else 0, self._answered, self._incoming.limit)
+        self._has_round, self._is_urgent = False, bool(self._unsent)
+        self._has_more &= len(self._unanswered) < _MAX_UNANSWERED
 
-    def _submit(self, task: str, data: bytes, detail: float) -> None:
+    def _submit(self, task: str, data: bytes, size: int, *details: float) -> None:
         number = self._answered + len(self._unanswered)
-        self._unanswered[number] = task, [self._name, number, b64encode(data).decode(), detail], self._title
+        arguments = [self._name, number, b64encode(data).decode(), *details]
+        self._unanswered[number] = _Sent(task, arguments, self._title, time.monotonic(), size, self._incoming.limit)
         self._publish_task(number)
 
     def _publish_task(self, number: int) -> None:
-        self._publish(*self._unanswered[number], task_id=f"{self._name}.{number}", reply_to=self._results.name)
+        sent = self._unanswered[number]
+        self._publish(
+            sent.task, sent.arguments, sent.title, task_id=f"{self._name}.{number}", reply_to=self._results.name
+        )
 
     def _publish(self, task: str, arguments: list[Any], title: str, **options: Any) -> None:
         if self._connection is None:
             return
-        try:
+        with self._noting_faults():
             self._app.send_task(
                 task,
                 arguments,
@@ -171,12 +239,10 @@ class Requests:
                 retry=False,
                 **options,
             )
-        except SERVER_ERRORS:
-            self._disconnect()
 
     def _reconnect(self) -> None:
         self._disconnect()
-        with suppress(*SERVER_ERRORS):
+        with self._noting_faults():
             self._connection = connect(self._app)
 
     def _disconnect(self) -> None:

@@ -23,16 +23,27 @@ if TYPE_CHECKING:
 
 BATCH_BYTES = 1 << 18
 _CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)  # it also runs while the machine is suspended
+_DEFERRED_ROUND_TRIPS, _MAX_DEFERRED_SECONDS = 8, 1.0
 NODE_IS_GONE = "the node has exited"
 _EXPIRED = "the worker's lease has ended"
 
 
 class Request(NamedTuple):
-    """A task, as the node passes it on. `confirmed` is the number of answers that the controller has received."""
+    """A task, as the node passes it on. `confirmed` is the number of answers that the controller has received.
+
+    `limit` is the size of the largest answer that it wants.
+    """
 
     number: int
     data: bytes
     confirmed: int
+    limit: int = BATCH_BYTES
+
+
+class Deferred(bytes):
+    """A message that is not worth a round trip of its own."""
+
+    __slots__ = ()
 
 
 class Responses:
@@ -48,6 +59,8 @@ class Responses:
         self._cipher, self._frames, self._unsent = Cipher(), FrameReader(), bytearray()
         self._early: dict[int, Request] = {}  # tasks that have overtaken another
         self._taken = self._answered = 0
+        self._limits: dict[int, int] = {}  # of the tasks that wait
+        self._is_urgent, self._deferral = False, min(hold, _MAX_DEFERRED_SECONDS)
         self._answered_at: dict[int, float] = {}
         self._expiry = self._hold_until = self._clock() + lease
         self._is_closing, self._has_ended = False, threading.Event()
@@ -71,9 +84,9 @@ class Responses:
         for work in (self._read, run):
             threading.Thread(target=work, daemon=True).start()
 
-    def send(self, message: bytes) -> None:
+    def send(self, message: bytes, *, can_wait: bool = False) -> None:
         """Queue a message. This is safe in any thread, and in a finalizer."""
-        self._events.put(frame(message))
+        self._events.put(Deferred(frame(message)) if can_wait else frame(message))
 
     def close(self) -> None:
         """Send what is queued, tell the controller that nothing follows, and wait for that."""
@@ -99,15 +112,21 @@ class Responses:
                 return _EXPIRED
             while request := self._early.pop(self._taken, None):
                 self._take(request, on_message)
-            while (waiting := self._taken - self._answered) and (
-                waiting > 1 or self._unsent or self._is_closing or self._clock() >= self._hold_until
-            ):
-                is_last = self._is_closing and len(self._unsent) <= BATCH_BYTES
-                self._answer(self._cipher.encrypt(self._answered, bytes([is_last]) + self._unsent[:BATCH_BYTES]))
-                del self._unsent[:BATCH_BYTES]
+            while self._limits and self._is_answer_due():
+                limit = self._limits.pop(self._answered)
+                is_last = self._is_closing and len(self._unsent) <= limit
+                self._answer(self._cipher.encrypt(self._answered, bytes([is_last]) + self._unsent[:limit]))
+                del self._unsent[:limit]
+                self._is_urgent &= bool(self._unsent)
                 if is_last:
                     return ""
         return reason
+
+    def _is_answer_due(self) -> bool:
+        """Whether to answer the oldest task. After the last, the session can say nothing for a round trip."""
+        if len(self._limits) > 1 or self._is_urgent or self._is_closing:
+            return True
+        return len(self._unsent) >= self._limits[self._answered] or self._clock() >= self._hold_until
 
     def _take_events(self) -> str:
         """Wait for an event, and take all that have come. Return the reason to end, if there is one."""
@@ -117,6 +136,8 @@ class Responses:
             while True:
                 if isinstance(event, bytes):
                     self._unsent += event
+                    self._is_urgent |= not isinstance(event, Deferred)
+                    self._hold_until = min(self._hold_until, self._clock() + self._deferral)
                 elif isinstance(event, Request):
                     self._early[event.number] = event
                 elif event:
@@ -127,14 +148,20 @@ class Responses:
         return ""
 
     def _take(self, request: Request, on_message: Callable[[bytes], object]) -> None:
-        self._taken, self._hold_until = self._taken + 1, self._clock() + self._hold
+        self._taken, self._hold_until = (
+            self._taken + 1,
+            self._clock() + (self._deferral if self._unsent else self._hold),
+        )
         if request.number == 0:
             self._cipher.agree(request.data)
             self._answer(self._cipher.public)
             return
+        self._limits[request.number] = request.limit
         batch = self._cipher.decrypt(request.number, request.data)
         for number in [number for number in self._answered_at if number < request.confirmed]:
-            self._expiry = self._answered_at.pop(number) + self._lease
+            sent = self._answered_at.pop(number)
+            self._expiry = sent + self._lease
+            self._deferral = min(self._deferral, _DEFERRED_ROUND_TRIPS * (self._clock() - sent))
         for message in self._frames.feed(batch):
             on_message(message)
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import socket
 import ssl
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -23,7 +24,7 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    import socket
+    import datetime as dt
     from collections.abc import Generator
 
 SERVER_ERRORS = (redis.RedisError, amqp.AMQPError, KombuError, OSError)
@@ -133,7 +134,7 @@ class Server:
         return [queue] if self.scheme == "rediss" else []
 
     def check(self) -> None:
-        """Raise OptionsError unless the server answers, and admits only clients that have a certificate."""
+        """Raise OptionsError unless the server takes messages, and admits only clients that have a certificate."""
         for name, path in zip(_FILES, self.files, strict=True):
             try:
                 Path(path).open("rb").close()
@@ -148,24 +149,70 @@ class Server:
         try:
             with connected(app) as connection:
                 port = _plain_port(connection) if self.scheme == "rediss" else "0"
+                self._try_writing(connection)
         except SERVER_ERRORS as error:
-            raise _error(f"cannot reach the cluster's server at {self}: {error}", self._hint(str(error))) from None
+            raise self.error_for(error) from None
         if port != "0":
             raise _error(f"the server at {self} also listens without TLS, on port {port}", strict)
         with suppress(*SERVER_ERRORS), connected(app, ssl=self._tls(self.files[0])):
             raise _error(f"the server at {self} admits clients that have no certificate", strict)
 
-    def _hint(self, error: str) -> str:
+    def certificate(self) -> bytes:
+        """Return the server's certificate as DER. Raises OSError."""
+        with (
+            socket.create_connection((self.host, self.port), self.timeout) as line,
+            _tls_context(*self.files).wrap_socket(line, server_hostname=self.host) as secured,
+        ):
+            return secured.getpeercert(binary_form=True) or b""
+
+    def _try_writing(self, connection: Any) -> None:
+        if self.scheme == "rediss":
+            connection.default_channel.client.set("pyplay.check", "", px=1)
+        else:  # RabbitMQ tells only a sender that it is full, and drops a message that has no queue
+            connection.default_channel.basic_publish_confirm(amqp.Message("?"), routing_key="pyplay.check")
+
+    def describe(self, error: BaseException) -> str:
+        """Return what one of `SERVER_ERRORS` says about the server."""
+        if (refusal := _refusal(error)) is None:
+            return f"cannot reach the cluster's server at {self}: {str(error) or type(error).__name__}"
+        # redis-py quotes the whole message before this phrase.
+        return f"the cluster's server at {self} refuses: {str(refusal).rpartition('caused error: ')[2]}"
+
+    def error_for(self, error: BaseException) -> OptionsError:
+        """Return the error for users that stands for one of `SERVER_ERRORS`."""
+        return _error(self.describe(error), self._hint(error))
+
+    def _hint(self, cause: BaseException) -> str:
+        error = str(cause)
+        if "certificate has expired" in error or "certificate expired" in error:
+            return "renew the certificate; `pyplay doctor --executor URL` shows the dates of this side's"
         if "mismatch, certificate is not valid for" in error:  # the libraries pass on only the text
             return f"use a name that the server's certificate has, or add {self.host} to its subjectAltName"
         if "ACCESS_REFUSED" in error or "NOT_ALLOWED" in error:
             return "let the certificate's user, or else the user guest, use the virtual host from this machine"
+        if _refusal(cause):
+            return "see the server's log; it needs free memory and disk space, and must let pyplay write"
         return "check the scheme and the address, and that the same authority has signed its certificate and ours"
 
 
 def connect(app: Any, **options: Any) -> Any:
     """Return a new connection of the Celery application `app`, after one attempt. Raises one of `SERVER_ERRORS`."""
-    return app.connection_for_write(**options).ensure_connection(max_retries=0)
+    connection = app.connection_for_write(**options).ensure_connection(max_retries=0)
+    if connection.transport.driver_type == "amqp":  # a full RabbitMQ stops reading, and the library would wait for ever
+        connection.connection.on_blocked = _raise_blocked
+        connection.connection.sock.settimeout(2 * app.conf.broker_connection_timeout)
+    return connection
+
+
+def _raise_blocked(_reason: str) -> None:  # the library does not pass on the server's own
+    raise amqp.ResourceError("it is low on memory or disk space, and blocks all senders")
+
+
+def _refusal(error: BaseException | None) -> BaseException | None:
+    """Return the server's own objection behind `error`, or None if it was the connection that failed."""
+    while error and not isinstance(error, (redis.ResponseError, amqp.ChannelError, amqp.ResourceError)):
+        error = error.__cause__ or error.__context__
+    return error
 
 
 def abandon(connection: Any) -> None:
@@ -183,6 +230,17 @@ def connected(app: Any, **options: Any) -> Generator[Any]:
         connection.close()
     finally:
         abandon(connection)
+
+
+def validity(certificate: str | bytes) -> tuple[dt.datetime, dt.datetime]:
+    """Return when a certificate begins and ends. It is a PEM file's first, or DER. Raises OSError, ValueError."""
+    from cryptography import x509  # noqa: PLC0415  # a run needs none of it
+
+    if isinstance(certificate, bytes):
+        parsed = x509.load_der_x509_certificate(certificate)
+    else:
+        parsed = x509.load_pem_x509_certificate(Path(certificate).read_bytes())
+    return parsed.not_valid_before_utc, parsed.not_valid_after_utc
 
 
 def _plain_port(connection: Any) -> str:

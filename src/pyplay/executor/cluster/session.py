@@ -5,39 +5,45 @@ from __future__ import annotations
 import gc
 import os
 import pickle
-import shutil
 import signal
 import socket
 import threading
 import time
+from collections import deque
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.bugs import describe_crash
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.executor.cluster.calls import Peer, counterparts
-from pyplay.executor.cluster.files import ControllerView, PluginEnviron
+from pyplay.diagnostics.errors import AuthorError, HostUnreachable
+from pyplay.executor.cluster.calls import Peer, compressed, counterparts, expanded
+from pyplay.executor.cluster.environment import adopt
+from pyplay.executor.cluster.files import ControllerView
 from pyplay.executor.cluster.lookups import ForwardedLookups
 from pyplay.executor.cluster.responses import NODE_IS_GONE, Responses
+from pyplay.executor.cluster.rounds import prefetch
+from pyplay.executor.cluster.store import ContentStore, StoreError
 from pyplay.executor.cluster.tunnels import WorkerConnector
 from pyplay.executor.cluster.variables import SessionStore, SessionVariables
 from pyplay.executor.cluster.vault import ControllerVault
 from pyplay.executor.frames import FrameReader, frame
-from pyplay.executor.wire import Bug
+from pyplay.executor.wire import Bug, PromptRequest, Stopped
 from pyplay.executor.worker import run_worker
 from pyplay.executor.worker_setup import setup_of
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.source import inputs, limits
+from pyplay.startup.portable import name_the_user
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables import codec
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from multiprocessing.connection import Connection
-    from pathlib import Path
 
+    from pyplay.contract.messages import Round
+    from pyplay.executor.cluster.bundles import Bundle
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.executor.inputs import WorkerInputs
     from pyplay.templating.environment import TemplateEnvironment
@@ -46,8 +52,8 @@ _READ_SIZE = 1 << 18
 _LETTING_GO_SECONDS = 45  # modules get 30 s to end
 
 
-def serve(pipe: Connection, lease: float, hold: float, store: Path) -> None:
-    """Be a session until its run ends or is lost (see `Responses`). `store` is the node's directory of contents."""
+def serve(pipe: Connection, lease: float, hold: float, store: ContentStore) -> None:
+    """Be a session until its run ends or is lost (see `Responses`)."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):  # a supervisor signals every process of the node
         signal.signal(number, signal.SIG_IGN)
     gc.freeze()
@@ -63,18 +69,24 @@ def _at_once(function: Callable[..., object], *args: Any) -> None:
 class Session:
     """Runs the worker. The relay calls the methods from `begin` on, in one thread, so they must not block."""
 
-    def __init__(self, responses: Responses, store: Path) -> None:
+    def __init__(self, responses: Responses, store: ContentStore) -> None:
         self._responses, self._store = responses, store
         self._ours, self._theirs = socket.socketpair()
         self._begun = Future[tuple[Any, ...] | None]()
         self._secrets, self._writer = SecretTexts(), ThreadPoolExecutor(1)
-        self._peer = Peer(responses.send, self, calls=ThreadPoolExecutor().submit, casts=_at_once)
+        self._peer = Peer(self._send, self, calls=ThreadPoolExecutor().submit, casts=_at_once)
         self._view = ControllerView(self._peer, store)
+        self._bundles: deque[Bundle] = deque()  # of the rounds that have not begun
+        self._running: set[tuple[str, int]] = set()  # by host and task
+        self._can_wait: deque[bool] = deque()  # for each frame that the worker has sent
+
+    def _send(self, message: bytes, *, can_wait: bool) -> None:
+        self._responses.send(compressed(message), can_wait=can_wait)
 
     def run(self) -> None:
         """Run the worker in this thread, until it is closed or has lost the controller."""
         counterparts["vault"] = ControllerVault()
-        self._responses.start(self._peer.take, self._lose)
+        self._responses.start(lambda message: self._peer.take(expanded(message)), self._lose)
         (answering := threading.Thread(target=self._forward_answers, daemon=True)).start()
         try:
             with self._theirs, suppress(SystemExit):  # the worker has reported its own crash
@@ -83,20 +95,27 @@ class Session:
             answering.join()
         except HostUnreachable:  # the controller was lost while the worker asked it something
             pass
+        except StoreError as error:
+            self._peer.root.forward.cast(frame(codec.encode([Bug(str(error.strerror))])))
         except Exception as error:  # noqa: BLE001  # the process's top-level handler
             self._peer.root.forward.cast(frame(codec.encode([Bug("; ".join(describe_crash(error)))])))
         self._responses.close()
 
     def _set_up(
-        self, pickled: bytes, replies: dict[bytes, bytes], time_zone: str | bytes, lookups: Any, feed: Any
+        self,
+        pickled: bytes,
+        bundle: Bundle,
+        machine: tuple[str | bytes, dict[str, str | None]],
+        lookups: Any,
+        feed: Any,
     ) -> WorkerSetup:
         run: WorkerInputs = pickle.loads(pickled)  # noqa: S301  # see `calls`
         (view := self._view).follow(run.view)
         counterparts["settings"] = run.settings
         inputs.install(view)
         limits.install(run.settings)
-        self._use_time_zone(time_zone)
-        os.environ = PluginEnviron(os.environ)  # noqa: B003
+        own_key = os.path.expanduser(os.environ.get("PYPLAY_WORKER_KEY", ""))  # noqa: PTH111  # it may be empty
+        self._imitate(*machine)
 
         def variables(environment: TemplateEnvironment) -> SessionVariables:
             merging, plays = run.settings.hash_behaviour == "merge", list(run.plays.values())
@@ -105,27 +124,41 @@ class Session:
                 feed, run.inventory, plays, run.settings, run.extra_vars, run.options, store, environment=environment
             )
 
-        view.setup_replies = replies
+        view.learn(bundle)
         setup = setup_of(run, variables, partial(ForwardedLookups, lookups, view), self._secrets)
-        view.setup_replies = {}
-        own_key = os.environ.get("PYPLAY_WORKER_KEY", "")
         setup.transport = partial(WorkerConnector, self._peer.root, view.forget, own_key)
         setup.before_call = self._responses.check_lease
+        setup.before_round, setup.before_send = partial(self._before_round, setup), self._before_send
+        with suppress(AuthorError):  # each task reports it
+            _ = setup.search.rejected  # while the bundle is fresh
         return setup
 
-    def _use_time_zone(self, zone: str | bytes) -> None:
-        if isinstance(zone, bytes):
-            (file := self._store / f"zone-{os.getpid()}").write_bytes(zone)
-            zone = f":{file}"
-        os.environ["TZ"] = zone
+    def _imitate(self, time_zone: str | bytes, variables: dict[str, str | None]) -> None:
+        """Take on the controller's time zone and environment."""
+        os.environ["TZ"] = f":{self._store.put(time_zone)}" if isinstance(time_zone, bytes) else time_zone
         time.tzset()
+        adopt(variables, lambda name: self._peer.root.call(None, os.getenv, name, ""))
+        name_the_user()
+
+    def _before_round(self, setup: WorkerSetup, work: Round) -> None:
+        self._running.update((host, work.task_id) for host in work.hosts)
+        self._view.forget()
+        self._view.learn(self._bundles.popleft())
+        with suppress(HostUnreachable):  # the controller is lost
+            prefetch(self._view, setup, work)
+
+    def _before_send(self, messages: list[Any]) -> None:
+        """Let results wait for those of the other hosts, so that a round needs one answer."""
+        self._running -= {(each.host, each.task_id) for each in messages if isinstance(each, TaskResult)}
+        is_awaited = any(isinstance(each, (PromptRequest, Stopped, Bug)) for each in messages)
+        self._can_wait.append(bool(self._running) and not is_awaited)
 
     def _forward_answers(self) -> None:
         frames = FrameReader()
         with suppress(ConnectionError):
             while data := self._ours.recv(_READ_SIZE):
-                if whole := b"".join(map(frame, frames.feed(data))):
-                    self._peer.root.forward.cast(whole)
+                for payload in frames.feed(data):
+                    self._peer.root.forward.cast(frame(payload), can_wait=self._can_wait.popleft())
 
     def _lose(self, reason: str) -> None:
         self.let_go()
@@ -133,7 +166,7 @@ class Session:
         if not self._begun.done():
             self._begun.set_result(None)
         if reason == NODE_IS_GONE:
-            shutil.rmtree(self._store, ignore_errors=True)
+            self._store.remove()
 
     def begin(self, *arguments: Any) -> None:
         """Start the worker with the run and the relay's services, which `_set_up` takes."""
@@ -144,10 +177,14 @@ class Session:
         for text in texts:
             self._secrets.add(text)
 
-    def deliver(self, frames: bytes, *files: Any) -> None:
-        """Pass the pool's messages to the worker. A round comes with `files` for `ControllerView.expect`."""
-        if files:
-            self._view.expect(*files)
+    def learn(self, bundle: Bundle) -> None:
+        """Take what the worker will ask about the roles in the next message."""
+        self._view.learn(bundle)
+
+    def deliver(self, frames: bytes, bundle: Bundle | None = None) -> None:
+        """Pass the pool's messages to the worker. A round comes with a `bundle` of what it is sure to read."""
+        if bundle is not None:
+            self._bundles.append(bundle)
         self._writer.submit(self._ours.sendall, frames)
 
     def let_go(self) -> None:

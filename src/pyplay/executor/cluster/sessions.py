@@ -8,16 +8,17 @@ from __future__ import annotations
 
 import logging
 import multiprocessing
-import shutil
+import os
 import tempfile
 import threading
 from collections import deque
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.executor.cluster.session import serve
+from pyplay.executor.cluster.store import ContentStore, StoreError
 from pyplay.executor.worker_setup import HOST_ACCESS_MODULES
 
 if TYPE_CHECKING:
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
 
     from pyplay.executor.cluster.responses import Request
 
-_MAX_KEPT_BYTES = 256 << 20
 _PRELOADED = ("pyplay.executor.cluster.session", "pyplay.executor.cluster.logins", "pyplay.plugins.api.standard")
 _log = logging.getLogger("pyplay")
 
@@ -81,7 +81,7 @@ class Sessions:
     """The sessions by name, which is `RUN-NUMBER`. Their directory of contents is made in `parent`. Raises OSError."""
 
     def __init__(self, parent: str | None) -> None:
-        self._store = Path(tempfile.mkdtemp(prefix="pyplay-worker-", dir=parent)).absolute()
+        self._store = ContentStore(Path(tempfile.mkdtemp(prefix="pyplay-worker-", dir=parent)).absolute())
         self._open: dict[str, Answers] = {}
         self._ended = deque[str](maxlen=10_000)
         self._change = threading.Condition()
@@ -103,15 +103,34 @@ class Sessions:
                 return
             if self.is_stopping and name.partition("-")[0] not in self.runs:
                 return
-            files = [] if self._open else list(self._store.iterdir())
-            for file in files if sum(file.stat().st_size for file in files) > _MAX_KEPT_BYTES else ():
-                file.unlink()
+            if not self._open:
+                self._store.trim()
             _log.info("Starting session %s", name)
             ours, theirs = self._context.Pipe()
             with theirs:
-                self._context.Process(target=serve, args=(theirs, lease, hold, self._store), name=name).start()
+                self._start(target=serve, args=(theirs, lease, hold, self._store), name=name)
             self._open[name] = Answers(ours, lease)
             threading.Thread(target=self._follow, args=(name,), daemon=True).start()
+
+    def _start(self, **process: Any) -> None:
+        """Start a process, even if a cleaner of old files has removed what `multiprocessing` needs for that."""
+        try:
+            Path.cwd()
+        except FileNotFoundError:
+            os.chdir("/")
+        try:
+            self._context.Process(**process).start()
+        except FileNotFoundError:
+            _log.warning("The socket in %s was removed, so runs start slowly until a restart", tempfile.gettempdir())
+            multiprocessing.get_context("spawn").Process(**process).start()
+
+    def fault(self) -> str:
+        """Return what keeps this node from running tasks, as in "it …", or "" if nothing does."""
+        try:
+            self._store.create()
+        except StoreError as error:
+            return str(error.strerror).removeprefix("a worker ")
+        return ""
 
     def _follow(self, name: str) -> None:
         self._open[name].read()
@@ -143,4 +162,4 @@ class Sessions:
         self.is_stopping = True
         for name in list(self._open):
             self.close(name)
-        shutil.rmtree(self._store, ignore_errors=True)
+        self._store.remove()

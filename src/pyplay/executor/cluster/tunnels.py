@@ -40,7 +40,7 @@ class WorkerConnector(Connector):
         """The controller's SSH configuration, known hosts and keys."""
         from pyplay.executor.cluster.logins import ForwardedCredentials  # noqa: PLC0415  # imports asyncssh
 
-        return ForwardedCredentials(self._relay.logins(), self._own_key)
+        return ForwardedCredentials(self._relay.login.later, self._own_key)
 
     async def _connect(self, options: ConnectionOptions) -> Connection:
         reason = f"it uses the connection '{options.kind}'"

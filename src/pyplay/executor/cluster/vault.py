@@ -22,11 +22,12 @@ class ControllerVault(VaultSecrets):
 
     def unlock(self, text: str, origin: Origin | None) -> Unlocked:
         """See `VaultSecrets`."""
-        return Unlocked(inputs.on_controller(_decrypt, text, origin), _UNKNOWN)
+        return Unlocked(inputs.on_controller(decrypt, text, origin), _UNKNOWN)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return counterpart, ("vault",)
 
 
-def _decrypt(text: str, origin: Origin | None) -> bytes:
+def decrypt(text: str, origin: Origin | None) -> bytes:
+    """Decrypt `text` on the controller. Raises AuthorError."""
     return counterparts["vault"].unlock(text, origin).plain

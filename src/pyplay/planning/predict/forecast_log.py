@@ -61,7 +61,7 @@ class ForecastLog:
         """
         # hashed, because SSH options may hold a password
         digest = location and sha256(ascii(location).encode()).hexdigest()
-        self._append(_LOCATIONS, (machine, digest or machine))
+        self._file.append(_entry(_LOCATIONS, (machine, digest or machine)))
         self.locations()
 
     def locations(self) -> Mapping[str, str]:
@@ -74,8 +74,14 @@ class ForecastLog:
 
     def add(self, machine: str, effect: Effect) -> None:
         """Send `effect` to all workers."""
-        self._append(self._key(machine), effect)
-        self.refresh()
+        entry = _entry(self._key(machine), effect)
+        if inputs.view().is_remote:  # to read it back would take a round trip for each host
+            with self._lock:
+                self._file.append(entry, is_known=True)
+                self._note(entry)
+        else:
+            self._file.append(entry)
+            self.refresh()
 
     def refresh(self) -> None:
         """Read the entries that any worker has added since the last call."""
@@ -96,31 +102,40 @@ class ForecastLog:
     def _key(self, machine: str) -> bytes:
         return ascii(self._locations.get(machine, machine)).encode()
 
-    def _append(self, key: bytes, value: object) -> None:
-        self._file.append(key + b"\n" + pickle.dumps(value))
-
     def _take(self, key: bytes) -> list[Any]:
         return [pickle.loads(entry) for entry in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
 
     def _read(self) -> None:
         for entry in self._file.new_entries():
-            machine, _, effect = entry.partition(b"\n")
-            self._unread[machine].append(effect)
-            self.is_empty &= machine == _LOCATIONS
+            self._note(entry)
+
+    def _note(self, entry: bytes) -> None:
+        machine, _, effect = entry.partition(b"\n")
+        self._unread[machine].append(effect)
+        self.is_empty &= machine == _LOCATIONS
+
+
+def _entry(key: bytes, value: object) -> bytes:
+    return key + b"\n" + pickle.dumps(value)
 
 
 class _JournalFile:
     """The journal's file, which is on the controller even if the worker is not."""
 
+    UNAWAITED = ("append",)
+
     def __init__(self, path: str) -> None:
         self._fd = os.open(path, os.O_RDWR | os.O_APPEND)
         self._position = 0
+        self._known: set[int] = set()  # the ends of the entries that `new_entries` leaves out
 
     def close(self) -> None:
         os.close(self._fd)
 
-    def append(self, entry: bytes) -> None:
+    def append(self, entry: bytes, *, is_known: bool = False) -> None:
         os.write(self._fd, len(entry).to_bytes(_HEADER_SIZE) + entry)
+        if is_known:
+            self._known.add(os.lseek(self._fd, 0, os.SEEK_CUR))
 
     def new_entries(self) -> list[bytes]:
         entries: list[bytes] = []
@@ -130,5 +145,6 @@ class _JournalFile:
             if len(entry) < size:  # another worker is still writing it
                 break
             self._position += _HEADER_SIZE + size
-            entries.append(entry)
+            if self._position not in self._known:
+                entries.append(entry)
         return entries

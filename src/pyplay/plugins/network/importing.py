@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import os
 import re
+from collections import ChainMap
 from functools import cache, lru_cache
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
@@ -69,7 +70,7 @@ class PrivateImporter(Importer):
         The process's own environment cannot hold them, because the modules of other devices run at the same time.
         """
         self.call.environment = variables
-        environ = {**os.environ, **variables}
+        environ = ChainMap(dict(variables), os.environ)  # on a cluster, a copy would fetch every value
         view = self._libraries["os"] = ModuleType("os")
         vars(view).update(vars(os), environ=environ, getenv=lambda key, default=None: environ.get(key, default))  # pyright: ignore[reportUnknownLambdaType, reportUnknownArgumentType]
 

@@ -31,7 +31,10 @@ def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = 
     """
     warn_unknown(unknown, "file", call)
     texts: list[str] = []
-    for term in as_terms(terms):
+    terms = as_terms(terms)
+    names = [term for term in terms if isinstance(term, str)]
+    inputs.read_ahead("sources", tuple(call.templar.search_path), call.templar.basedir, "files", *names)
+    for term in terms:
         path = call.require_file("files", text(term, "file", "a file name"), "file")
         data = call.read_file(inputs.named_by_user(path) if call.is_user_written(term) else path)
         contents = data.decode("utf-8", "surrogateescape")

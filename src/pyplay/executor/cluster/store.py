@@ -1,0 +1,105 @@
+"""The contents that a node has got from controllers, each in a file that is named by its SHA-256.
+
+All sessions of the node share them, across runs. They are only a cache, which may be cleaned away at any time: logind
+empties /dev/shm when a user logs out.
+"""
+
+from __future__ import annotations
+
+import errno
+import fcntl
+import hashlib
+import os
+import shutil
+from contextlib import contextmanager, suppress
+from stat import S_ISDIR
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterable
+    from pathlib import Path
+
+_MAX_KEPT_BYTES = 256 << 20
+
+
+class StoreError(OSError):
+    """The node cannot keep files."""
+
+
+class ContentStore:
+    """The contents in `directory`, which is made whenever it is missing."""
+
+    def __init__(self, directory: Path) -> None:
+        self._directory = directory
+
+    def find(self, digest: str) -> str | None:
+        """Return the path of a content, or None if it is not here."""
+        path = f"{self._directory}/{digest}"
+        return path if os.access(path, os.R_OK) and self._is_ours() else None
+
+    def put(self, content: bytes) -> str:
+        """Store `content`, and return its path. Raises OSError."""
+        digest = hashlib.sha256(content).hexdigest()
+        return self.find(digest) or self.receive(digest, [content])
+
+    def receive(self, digest: str, pieces: Iterable[bytes]) -> str:
+        """Store a content, unless another session or thread does so first, and return its path. Raises OSError."""
+        partial, actual = self._directory / f"{digest}.part", hashlib.sha256()
+        self.create()
+        with self._writing():
+            file = partial.open("ab+", buffering=0)
+        with file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            if path := self.find(digest):
+                partial.unlink(missing_ok=True)
+                return path
+            file.truncate(0)
+            try:
+                for piece in pieces:
+                    actual.update(piece)
+                    with self._writing():
+                        if file.write(piece) < len(piece):
+                            raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))  # noqa: TRY301  # as if by `write`
+                if actual.hexdigest() != digest:
+                    raise OSError(errno.ESTALE, "it changed while it was sent to a worker")  # noqa: TRY301  # the same
+            except BaseException:
+                file.truncate(0)
+                raise
+            if not os.fstat(file.fileno()).st_nlink:  # it was cleaned away meanwhile, but can still be read
+                file.seek(0)
+                return self.receive(digest, iter(lambda: file.read(1 << 20), b""))
+            with self._writing():
+                return str(partial.rename(self._directory / digest))
+
+    def create(self) -> None:
+        """Make the directory if it is missing. Raises OSError."""
+        with self._writing():
+            self._directory.mkdir(0o700, parents=True, exist_ok=True)
+            if not self._is_ours():
+                raise OSError(errno.EEXIST, "somebody else has taken its place")
+
+    def trim(self) -> None:
+        """Remove all contents if they take too much room. No session may be running."""
+        with suppress(OSError):
+            if sum(file.stat().st_size for file in self._directory.iterdir()) > _MAX_KEPT_BYTES:
+                self.remove()
+
+    def remove(self) -> None:
+        """Remove the directory."""
+        if self._is_ours():
+            shutil.rmtree(self._directory, ignore_errors=True)
+
+    def _is_ours(self) -> bool:
+        """Once the directory has gone, any user may make one of the same name, and fill it with code."""
+        with suppress(OSError):
+            status = self._directory.lstat()
+            return S_ISDIR(status.st_mode) and status.st_uid == os.geteuid()
+        return False
+
+    @contextmanager
+    def _writing(self) -> Generator[None]:
+        try:
+            yield
+        except OSError as error:
+            message = f"a worker cannot keep files in {self._directory}: {error.strerror}; set PYPLAY_WORKER_FILES"
+            raise StoreError(errno.EIO, message) from error

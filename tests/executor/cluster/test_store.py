@@ -1,0 +1,36 @@
+"""A node's contents survive cleaners, and are never wrong."""
+
+from __future__ import annotations
+
+from hashlib import sha256
+from pathlib import Path
+
+import pytest
+
+from pyplay.executor.cluster.store import ContentStore
+
+DIGEST = sha256(b"onetwo").hexdigest()
+
+
+def test_a_content_arrives_although_the_directory_goes_meanwhile(tmp_path):
+    store = ContentStore(tmp_path / "gone/store")
+
+    def pieces():
+        yield b"one"
+        store.remove()
+        yield b"two"
+
+    assert Path(store.receive(DIGEST, pieces())).read_bytes() == b"onetwo"
+
+
+def test_a_file_that_changed_on_its_way_is_not_kept(tmp_path):
+    with pytest.raises(OSError, match="changed while it was sent"):
+        ContentStore(tmp_path).receive(DIGEST, [b"one", b"three"])
+    assert ContentStore(tmp_path).find(DIGEST) is None
+
+
+def test_what_has_taken_the_place_of_the_directory_is_not_used(tmp_path):
+    (tmp_path / DIGEST).write_bytes(b"other")
+    (tmp_path / "store").symlink_to(tmp_path)
+    with pytest.raises(OSError, match="taken its place; set PYPLAY_WORKER_FILES"):
+        ContentStore(tmp_path / "store").put(b"onetwo")
