@@ -4,14 +4,16 @@
     python benchmarks/cluster.py [--broker rabbitmq] --fleet /var/tmp/lab/fleet.ini   # after: lab/lab fleet 50 --rtt 80
 
 The first form simulates hosts: each task renders a text in its worker, which becomes a variable, and nothing is
-contacted. The second runs W1 over SSH: locally, 80 ms from the hosts, and through a worker that is beside the hosts and
-80 ms from the broker. The controller's figures include its relays, or its forked workers.
+contacted. The second runs workloads/roles over SSH, for which ANSIBLE_COLLECTIONS_PATH must lead to community.general.
+The worker is beside the hosts, and the broker beside the controller. The two places are first 80 ms apart, and then
+together. The controller's figures include its relays, or its forked workers.
 """
 
 from __future__ import annotations
 
 import argparse
 import asyncio
+import json
 import os
 import statistics
 import subprocess
@@ -19,10 +21,13 @@ import sys
 import tempfile
 import threading
 import time
+from collections import Counter, defaultdict
 from contextlib import suppress
 from itertools import product
 from pathlib import Path
 from typing import NamedTuple
+
+from pyplay.executor.cluster.server import Server, connected
 
 sys.path.append(str(Path(__file__).parents[1] / "examples"))
 
@@ -32,7 +37,7 @@ from local_cluster import LocalCluster, local_cluster
 VALUE = "\"{{ inventory_hostname }} says {{ 'x' * 100 }}\""
 SET_FACT = f"set_fact: {{said: {VALUE}}}"
 SHORT, LONG, ROUNDS = 2, 12, 500
-W1, W1_TASKS = Path(__file__).parent / "workloads/w1/site.yml", 30
+WORKLOADS = Path(__file__).absolute().parent / "workloads"
 ROUND_TRIP, NEAR_PORT = 0.08, 2222  # the fleet's inventory has the far port
 
 
@@ -54,13 +59,13 @@ def memory_of(pid: int) -> int:
     return 0
 
 
-def measure(top: Path, executor: str, *arguments: str) -> Cost:
-    """Run pyplay in the directory `top`."""
+def measure(top: Path, executor: str, *arguments: str, weigh: bool = False) -> Cost:
+    """Run pyplay in the directory `top`. To `weigh` its memory takes time from it."""
     words = [sys.executable, "-m", "pyplay", "--executor", executor, "-f", "1000", *arguments]
     environment = os.environ | {"XDG_STATE_HOME": str(top)}
     began, memory = time.monotonic(), 0
     with subprocess.Popen(words, cwd=top, env=environment, stdout=subprocess.DEVNULL) as process:
-        while not (ended := os.wait4(process.pid, os.WNOHANG))[0]:
+        while not (ended := os.wait4(process.pid, os.WNOHANG if weigh else 0))[0]:
             memory = max(memory, memory_of(process.pid))
             time.sleep(0.1)
     if ended[1]:
@@ -72,7 +77,7 @@ def simulate(top: Path, executor: str, hosts: int, count: int) -> Cost:
     """Run `count` tasks on `hosts` simulated hosts."""
     (top / "hosts.ini").write_text(f"host[1:{hosts}].invalid\n")
     (top / "site.yml").write_text("- hosts: all\n  gather_facts: false\n  tasks:\n" + f"  - {SET_FACT}\n" * count)
-    return measure(top, executor, "-i", "hosts.ini", "site.yml")
+    return measure(top, executor, "-i", "hosts.ini", "site.yml", weigh=True)
 
 
 def simulated(cluster: LocalCluster, counts: list[int]) -> None:
@@ -104,20 +109,40 @@ def far_port(port: int) -> int:
     return server.sockets[0].getsockname()[1]
 
 
-def distant(cluster: LocalCluster, fleet: Path, runs: int) -> None:
-    """Print the medians of W1 on the lab's fleet. The first run, which changes the hosts, does not count."""
-    url = cluster.url_of("worker").replace(f":{cluster.port}?", f":{far_port(cluster.port)}?")
-    cluster.start_worker("far", PYPLAY_EXECUTOR=url)
-    cluster.wait_for_workers()
-    tasks = fleet.read_text().count("ansible_host=") * W1_TASKS
-    words = ("-i", str(fleet), str(W1), "-e", '{"work": "/tmp/w1/{{ inventory_hostname }}"}')
+def tasks_taken(cluster: LocalCluster) -> Counter[str]:
+    """Return how many Celery tasks the one worker has taken, by name. Each is one round trip."""
+    app = Server.of(cluster.url).celery()
+    with connected(app) as connection:
+        (report,) = app.control.inspect(timeout=10, limit=1, connection=connection).stats().values()
+    return Counter(report["total"])
+
+
+def on_fleet(cluster: LocalCluster, fleet: Path, workload: str, runs: int) -> None:
+    """Print the medians of a workload on the lab's fleet, for hosts that need every change, and for converged ones."""
     near = ("-e", f"ansible_port={NEAR_PORT} ansible_ssh_extra_args='-o HostKeyAlias={{{{ inventory_hostname }}}}'")
-    measure(cluster.directory, "local", *words, *near)
-    contestants = {"local": ("local", *words), "cluster": (cluster.url, *words, *near)}
-    rows = [{name: measure(cluster.directory, *call) for name, call in contestants.items()} for _ in range(runs)]
-    for name in contestants:
-        wall, cpu, _ = map(statistics.median, zip(*(row[name] for row in rows), strict=True))
-        print(f"{name}: {wall:.1f} s; the controller's CPU: {cpu:.1f} s, {cpu / tasks * 1e3:.2f} ms a host and task")
+    for distance, port, local in ("80 ms", far_port(cluster.port), ()), ("near", cluster.port, near):
+        cluster.start_worker("w", PYPLAY_EXECUTOR=cluster.url_of("worker").replace(f":{cluster.port}?", f":{port}?"))
+        cluster.wait_for_workers()
+        costs: defaultdict[tuple[str, str], list[Cost]] = defaultdict(list)
+        trips: dict[str, Counter[str]] = {}
+        for _, (name, call) in product(
+            range(runs), {"local": ("local", *local), "cluster": (cluster.url, *near)}.items()
+        ):
+            work = json.dumps({"work": f"/tmp/cluster/{os.urandom(4).hex()}/{{{{ inventory_hostname }}}}"})
+            words = (*call, "-i", str(fleet), str(WORKLOADS / workload / "site.yml"), "-e", work)
+            for state in "new", "converged":
+                before = tasks_taken(cluster)
+                costs[state, name].append(measure(cluster.directory, *words))
+                trips[state] = tasks_taken(cluster) - before
+        for (state, name), rows in sorted(costs.items()):
+            wall, cpu, _ = map(statistics.median, zip(*rows, strict=True))
+            counts = (
+                f"; {trips[state].total()} round trips for {trips[state]['pyplay.round']} tasks"
+                if name == "cluster"
+                else ""
+            )
+            print(f"{distance}, {state}, {name}: {wall:.1f} s; the controller's CPU: {cpu:.1f} s{counts}", flush=True)
+        cluster.kill_worker("w")
 
 
 def main() -> None:
@@ -126,11 +151,12 @@ def main() -> None:
     parser.add_argument("--hosts", nargs="*", default=[1000, 10_000], type=int)
     parser.add_argument("--broker", default="redis", choices=("redis", "rabbitmq"))
     parser.add_argument("--fleet", type=Path)
+    parser.add_argument("--workload", default="roles", choices=("roles", "w1"))
     parser.add_argument("--runs", default=3, type=int)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as top, local_cluster(Path(top), broker=options.broker) as cluster:
         if options.fleet:
-            distant(cluster, options.fleet.absolute(), options.runs)
+            on_fleet(cluster, options.fleet.absolute(), options.workload, options.runs)
         else:
             simulated(cluster, options.hosts)
     print(f"load: {os.getloadavg()[0]:.1f}")

@@ -1,0 +1,1 @@
+base_directories: [etc, etc/sites, log, www]
