@@ -97,7 +97,6 @@ _METADATA_ATTRIBUTES = ("__dataclass_fields__", "__dataclass_params__", "__match
 _INSTANCE_ATTRIBUTES = frozenset({"__dict__", "__weakref__"})
 _GENERIC_INIT_CALLS, _GENERIC_PICKLE_CALLS = 16, 200  # calls of a generic method before a compiled one replaces it
 _MIN_FIELDS_TO_THAW = 6  # with fewer fields, switching to the `_thawed` subclass costs more than it saves
-_NON_FIELD_MARKERS = ("ClassVar", "InitVar", "KW_ONLY")
 _METADATA_LOCK = ForkSafeLock()
 
 
@@ -167,9 +166,10 @@ class _LateFields:
 
 def _is_plain_field(hint: Any) -> bool:
     """Whether this annotation certainly declares an ordinary field, and not a `ClassVar`, `InitVar` or `KW_ONLY`."""
-    return isinstance(hint, str) and not any(word in hint for word in _NON_FIELD_MARKERS)
+    return isinstance(hint, str) and "ClassVar" not in hint and "InitVar" not in hint and "KW_ONLY" not in hint
 
 
+@cache
 def _fields(cls: type) -> tuple[Field[Any], ...]:
     """Return the fields of `cls`, including inherited ones, or () if `cls` was not itself decorated as a dataclass."""
     declared = cls.__dict__.get("__dataclass_fields__", ())
