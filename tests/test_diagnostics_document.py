@@ -116,6 +116,7 @@ MEANINGS = {
     "undefined-variable": "The variable has no value here. `pyplay explain HOST VARIABLE PLAYBOOK` shows its definitions.",
     "unknown-filter": "There is no such filter. Check the spelling, or install its collection.",
     "unknown-test": "There is no such test. Check the spelling, or install its collection.",
+    "unmatched-pattern": "A host pattern matches no host or group. `pyplay inventory --graph` lists them.",
     "vault-file": "`pyplay vault` cannot read or write the file.",
     "worker": "A worker process could not be started.",
 }
