@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import operator
 import time
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
@@ -81,7 +82,8 @@ def _preview_all(
     """Add the result of each of `calls` to its record."""
     with ThreadPoolExecutor(playset.max_parallel) as threads:
         try:
-            for record, preview in zip(records, threads.map(lambda call: call(), calls), strict=True):
+            previews: list[Record] = list(threads.map(operator.call, calls))
+            for record, preview in zip(records, previews, strict=True):
                 record.update(preview)
         except KeyboardInterrupt:
             project.jobs.cancel()
