@@ -10,9 +10,7 @@ from pyplay.contract import outcome
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.facts import FactStore, facts_as_variables, overruled_facts
-from pyplay.tasks.keywords import (
-    flag,
-)
+from pyplay.tasks.keywords import flag
 from pyplay.tasks.projections import TASK, projections, task_variable
 
 if TYPE_CHECKING:
