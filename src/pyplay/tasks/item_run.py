@@ -249,9 +249,12 @@ class ItemRun:
         self.expose_result(result)
         if not result.get("skipped"):
             for keyword, conditions in (("changed_when", task.changed_when), ("failed_when", task.failed_when)):
-                if conditions and not await evaluate(self._apply_condition, result, conditions, keyword):
+                if not conditions:
+                    continue
+                is_evaluated = await evaluate(self._apply_condition, result, conditions, keyword)
+                self.expose_result(result)  # each condition sees what the one before has decided
+                if not is_evaluated:
                     break
-            self.expose_result(result)
         if not task.until:
             return not result["failed"]
         try:

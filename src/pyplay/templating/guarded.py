@@ -81,7 +81,7 @@ class Guard:
             return plain(value)
         source = value
         if isinstance(value, tuple):
-            return tuple(map(self._guarded, source)) if type(source) is tuple else source
+            return tuple(map(self._guarded, source)) if source.__class__ is tuple else source
         source = source.copy()  # the template may change the original while the result still refers to it
         if isinstance(value, dict):
             guarded = GuardedDict(self._member, {plain(key): _Unread(source, key) for key in source})

@@ -1,0 +1,2 @@
+- set_fact: {heard: "{{ heard | default([]) + [user] }}"}
+  listen: topic

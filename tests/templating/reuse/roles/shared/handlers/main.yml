@@ -1,0 +1,3 @@
+- name: note the user
+  set_fact: {noted: "{{ noted | default([]) + [user] }}"}
+  listen: topic
