@@ -114,7 +114,7 @@ class Settings:
         env="ANSIBLE_LOCAL_TEMP",
         kind=SettingKind.PATH,
         ansible="DEFAULT_*",
-        no_effect="temporary files are created beside their destination, or in TMPDIR",
+        no_effect="only plugins use it; other temporary files are created beside their destination, or in TMPDIR",
     )
     remote_tmp: str = setting(
         "~/.ansible/tmp",
@@ -563,8 +563,11 @@ class Settings:
     plugin_timeout: float = own_setting(
         300.0, "Seconds that one call of a become, cache, callback or vars plugin may take, 0 for no limit."
     )
+    forked_plugins: tuple[str, ...] = own_setting(
+        (), "Action plugins that get a new process for each call, as in ansible-core; or `all`."
+    )
     unforked_plugins: tuple[str, ...] = own_setting(
-        (), "Action plugins that change no process-wide state, and so may run without a process for each call."
+        (), "Action plugins that change no process-wide state, and so may run inside the worker."
     )
     template_timeout: float = own_setting(
         120.0, "Seconds that one template may compute, 0 for no limit. Waiting for a lookup does not count."

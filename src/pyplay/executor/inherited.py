@@ -13,6 +13,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.run_mode import PLAIN_MODE, RunMode
 
 if TYPE_CHECKING:
+    import socket
     from collections.abc import Callable
 
     from pyplay.config.options import RunOptions
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.hosts.connections import Transport
     from pyplay.templating.environment import TemplateEnvironment
+    from pyplay.variables.codec import ValueCodec
     from pyplay.variables.manager import VariableManager
 
 
@@ -63,6 +65,9 @@ class WorkerSetup:
         before_round: Is called before a round starts.
         before_send: Is called with the messages that are about to go to the controller.
         notices: Receives the warnings that arise while files and plugins are loaded.
+        fork_server: The address of the process that starts the processes of action plugins (`plugins.tasks.warm`).
+        definitions: The encoded `Define` messages so far, which those processes need, too.
+        position: How far the log has been read.
     """
 
     options: RunOptions
@@ -82,8 +87,27 @@ class WorkerSetup:
     before_round: Callable[[Round], None] = lambda _: None
     before_send: Callable[[list[Any]], None] = lambda _: None
     notices: Notices = field(default_factory=Notices)
+    fork_server: socket.socket | None = None
+    definitions: list[bytes] = field(default_factory=list[bytes])
+    position: int = 0
+
+    @property
+    def codec(self) -> ValueCodec:
+        """Encodes plays, roles and tasks as their ids."""
+        return self.shared_tasks.codec
+
+    def define(self, definition: bytes) -> None:
+        """Learn the tasks in an encoded `Define` message."""
+        self.shared_tasks.learn(self.codec.decode(definition))
+        self.definitions.append(definition)
+
+    def redirect_notices(self, listener: Callable[[Diagnostic], object]) -> None:
+        """Send later warnings to `listener`. The earlier ones are dropped, since a worker reports them."""
+        self.notices.listen(lambda _: None)
+        self.notices.listen(listener)
 
     def follow(self, position: int) -> None:
         """Advance the worker's variables to `position` in the log."""
+        self.position = max(self.position, position)
         if self.log is not None:
             self.variables.store.advance(position)

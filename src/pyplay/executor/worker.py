@@ -114,7 +114,10 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
         with context.evaluator.watching():
             while data := await _receive(reader):
                 for payload in frames.feed(data):
-                    if not await worker.take(setup.shared_tasks.codec.decode(payload)):
+                    message = setup.codec.decode(payload)
+                    if isinstance(message, Define):
+                        setup.definitions.append(bytes(payload))
+                    if not await worker.take(message):
                         await worker.close()
                         await outbox.close()
                         return
@@ -156,7 +159,7 @@ def _assemble(
             if not runtimes:
                 from pyplay.plugins.tasks.runtime import PluginRuntime  # noqa: PLC0415  # few runs have plugins
 
-                runtimes.append(PluginRuntime(setup.plugins))
+                runtimes.append(PluginRuntime(setup))
         return runtimes[0]
 
     def remote(request: RemoteRequest) -> Remote:

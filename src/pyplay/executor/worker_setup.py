@@ -19,6 +19,7 @@ from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
+from pyplay.executor.zygote import fork_on_demand
 from pyplay.source import inputs as outside
 from pyplay.source import limits
 from pyplay.source.blocking import refuse_ahead
@@ -32,6 +33,7 @@ from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
 
 if TYPE_CHECKING:
+    import socket
     from collections.abc import Callable, Generator, Mapping
 
     from pyplay.executor.inputs import WorkerInputs
@@ -73,7 +75,19 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     for name in actions_of(inputs):
         find_action(name)
     load_for_hosts(contacts_host=will_talk(inputs), connects=will_connect(inputs))
+    setup.fork_server = fork_server_for(lambda: setup)
     return partial(run_worker, setup=setup)
+
+
+def fork_server_for(setup: Callable[[], WorkerSetup]) -> socket.socket:
+    """In the zygote, return the value for `WorkerSetup.fork_server`. The server starts when a worker first uses it."""
+
+    def serve(listener: socket.socket) -> None:
+        from pyplay.plugins.tasks.warm import server  # noqa: PLC0415  # few runs have action plugins
+
+        server.serve(listener, setup())
+
+    return fork_on_demand(serve)
 
 
 def load_for_hosts(*, contacts_host: bool, connects: bool) -> None:

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import gc
 import os
+import select
 import signal
 import socket
 import sys
@@ -177,6 +178,41 @@ class Zygote:
         return kind, text
 
 
+class _Service:
+    """A process that the zygote forks when something arrives at `listener`, the other end of `address`."""
+
+    def __init__(self, main: Callable[[socket.socket], None]) -> None:
+        self.main = main
+        self.address, self.listener = _socket_pair()
+
+    def start_if_needed(self, control: socket.socket) -> None:
+        """Wait until either this service or `control` has a request. In the first case, fork."""
+        if self.listener.fileno() < 0:
+            return
+        poll = select.poll()
+        poll.register(control, select.POLLIN)
+        poll.register(self.listener, select.POLLIN)
+        if self.listener.fileno() in dict(poll.poll()):
+            _fork(control, self.listener.detach(), self._run)
+
+    def _run(self, listener: socket.socket) -> None:
+        self.address.close()
+        self.main(listener)
+
+
+_service: _Service | None = None
+
+
+def fork_on_demand(main: Callable[[socket.socket], None]) -> socket.socket:
+    """Return a socket for the workers to inherit. Call this at most once, in the zygote's `set_up`.
+
+    When a worker first writes to it, the zygote forks a process that calls `main` with the other end.
+    """
+    global _service  # noqa: PLW0603  # one for the zygote's process
+    _service = _Service(main)
+    return _service.address
+
+
 def relax_garbage_collection() -> None:
     """Collect garbage seldom, because most of a run's objects stay alive."""
     gc.set_threshold(_GC_THRESHOLD)
@@ -263,8 +299,12 @@ def _serve(
     load()
     run_worker: RunWorker | None = None
     while True:
+        if _service is not None:
+            _service.start_if_needed(control)
         message, fds = _receive(control)
         if not message:
+            if _service is not None:
+                _service.address.close()
             _reap_all()
             return
         request, _, pid = message.partition(" ")
@@ -291,6 +331,8 @@ def _fork(control: socket.socket, fd: int, run_worker: RunWorker) -> str:
     else:
         if pid == 0:
             control.close()
+            if _service is not None:
+                _service.listener.close()
             _run_and_exit(lambda: run_worker(channel))
         return f"pid {pid}"
     finally:

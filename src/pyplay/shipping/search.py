@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.config.platforms import NETWORK_GROUPS
@@ -149,6 +150,7 @@ class ModuleSearch:
         self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
         self._filters_file: str | None = getattr(settings, "plugin_filters_cfg", None)
         self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
+        self._is_dir = cache(inputs.is_dir)
         self._listings: dict[str, dict[str, str]] = {}
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], CanonicalName] = {}
         self._group_members: dict[str, frozenset[str]] = {}
@@ -303,7 +305,7 @@ class ModuleSearch:
                         bare,
                         path,
                         builtin=False,
-                        utils=tuple(p for p in utils if inputs.is_dir(p)),
+                        utils=tuple(filter(self._is_dir, utils)),
                         action=self._users_action(roles, bare),
                         notices=() if bare in listed else (deprecated("module-alias", {"name": bare}, None),),
                     )

@@ -113,6 +113,13 @@ class InputView:
         """Return a picklable function. Within its context manager, reads are recorded as they are at this point."""
         return nullcontext
 
+    def continuation(self) -> Callable[[Any], AbstractContextManager[object]]:
+        """Return a picklable function with which another process goes on recording the answers of the current task.
+
+        It takes that process's `RenderState`.
+        """
+        return nullcontext
+
     def without_files(self) -> InputView:
         """Return a view for a cluster's worker, which uses it only for `answer`."""
         return self

@@ -68,10 +68,10 @@ class ValueCodec:
         """From now on, pickle the instances of `kind` as `reduce` says."""
         self._reducers[kind] = reduce
 
-    def encode(self, value: object) -> bytes:
+    def encode(self, value: object, pickler_class: type[pickle.Pickler] = pickle.Pickler) -> bytes:
         """Return `value` as bytes."""
         buffer = io.BytesIO()
-        pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
+        pickler = pickler_class(buffer, pickle.HIGHEST_PROTOCOL)
         pickler.dispatch_table = self._reducers
         pickler.dump(value)
         return buffer.getvalue()

@@ -96,6 +96,8 @@ class VariableManager:
         self._host_templars: dict[tuple[str, str], Templar] = {}
         self._groups: dict[str, AtomList] | None = None
         self._inventory_version = -1
+        # In the process of a plugin, this returns the `inventory_layers` of the worker.
+        self.borrow_layers: Callable[[str, tuple[str, ...]], tuple[Values, ...] | None] = lambda _name, _roots: None
 
     @property
     def inventory(self) -> Inventory:
@@ -237,17 +239,21 @@ class VariableManager:
         self._refresh()
         cached = self._host_layers.get((name, vars_roots))
         if cached is None:
-            host = self.inventory.get_host(name) or Host(name)
-            vars_files = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
-            if (plugins := self._vars_plugins) is None:
-                layers = host_layers(self.inventory, host, vars_files)
-            else:
-                inventory_sources = plugins.sources_for_inventory(self.inventory)
-                layers = host_layers(
-                    self.inventory, host, plugins.sources_for(self.inventory, vars_roots, vars_files), inventory_sources
-                )
-            cached = self._host_layers[name, vars_roots] = tuple(reversed(layers))
+            cached = self.borrow_layers(name, vars_roots)
+            if cached is None:
+                cached = tuple(reversed(self._read_layers(name, vars_roots)))
+            self._host_layers[name, vars_roots] = cached
         return cached
+
+    def _read_layers(self, name: str, vars_roots: tuple[str, ...]) -> Sequence[Values]:
+        host = self.inventory.get_host(name) or Host(name)
+        vars_files = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
+        if (plugins := self._vars_plugins) is None:
+            return host_layers(self.inventory, host, vars_files)
+        inventory_sources = plugins.sources_for_inventory(self.inventory)
+        return host_layers(
+            self.inventory, host, plugins.sources_for(self.inventory, vars_roots, vars_files), inventory_sources
+        )
 
     def vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
         """Return the directories whose `group_vars` and `host_vars` apply, highest precedence last.

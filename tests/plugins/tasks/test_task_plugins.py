@@ -195,8 +195,10 @@ def test_a_refused_connection_stops_the_run_before_any_task(project: CommandLine
     passes(project, "p.yml", "-i", "hosts", "--skip-tags", "talks")
 
 
-@pytest.mark.parametrize(("unforked", "processes"), [("", 2), ("other,where", 1)])
-def test_each_call_has_its_own_process_unless_a_setting_names_the_plugin(project, unforked, processes) -> None:
+@pytest.mark.parametrize(("setting", "names", "processes"), [
+    ("FORKED", "", 1), ("FORKED", "other,where", 2), ("FORKED", "all", 2), ("UNFORKED", "other,where", 1),
+])  # fmt: skip
+def test_calls_share_a_process_unless_a_setting_names_the_plugin(project, setting, names, processes) -> None:
     project.write({"action_plugins/where.py": """
         import os
         from ansible.plugins.action import ActionBase
@@ -207,7 +209,7 @@ def test_each_call_has_its_own_process_unless_a_setting_names_the_plugin(project
             def cleanup(self, force=False):
                 self._display.display("cleanup")
     """})  # fmt: skip
-    done = project.play("- {where: , loop: [1, 2]}", PYPLAY_UNFORKED_PLUGINS=unforked)
+    done = project.play("- {where: , loop: [1, 2]}", **{f"PYPLAY_{setting}_PLUGINS": names})
     notes = (project.root / "notes").read_text().split()
     assert (done.code, len(notes), len(set(notes)), (done.out + done.err).count("cleanup")) == (0, 2, processes, 2)
 

@@ -34,7 +34,7 @@ from pyplay.executor.forecast import will_connect
 from pyplay.executor.frames import FrameReader, frame
 from pyplay.executor.wire import Bug, CancelAll, Define, PromptAnswer, Records, RunRound, Unopened
 from pyplay.executor.worker import RemotePrompter, run_worker
-from pyplay.executor.worker_setup import load_for_hosts, setup_of
+from pyplay.executor.worker_setup import fork_server_for, load_for_hosts, setup_of
 from pyplay.shipping.reject_list import DEFAULT_FILE
 from pyplay.source import inputs
 from pyplay.source.vault import VaultSecrets
@@ -77,12 +77,18 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
     load_for_hosts(contacts_host=False, connects=will_connect(worker_inputs))  # once, for all relays
     inputs.install(view)
 
+    def own_setup() -> WorkerSetup:
+        return setup_of(worker_inputs, log) if planned else setup
+
+    fork_server = fork_server_for(own_setup)
+
     def run(channel: socket.socket) -> None:
         if not (size := int.from_bytes(channel.recv(4, socket.MSG_WAITALL))):
             return
         node, session = codec.decode(channel.recv(size, socket.MSG_WAITALL))
         if node is None:
-            own = setup_of(worker_inputs, log) if planned else setup
+            own = own_setup()
+            own.fork_server = fork_server
             own.transport = partial(tunnels.ControllerConnector, partial(_zone_in, own, own.variables.basedir))
             run_worker(channel, own)
         else:

@@ -21,6 +21,7 @@ import hashlib
 import json
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from jinja2 import Undefined
@@ -29,7 +30,7 @@ from pyplay.source.blocking import undo_if_aborted
 from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
 
     from pyplay.source.inputs import Question
     from pyplay.templating.rendering import RenderState
@@ -56,9 +57,11 @@ class ReplayKey:
 
     __slots__ = ("_before", "_counts", "_name", "_state")
 
-    def __init__(self, name: tuple[Any, ...] = (), state: RenderState | None = None) -> None:
+    def __init__(
+        self, name: tuple[Any, ...] = (), state: RenderState | None = None, counts: dict[str, int] | None = None
+    ) -> None:
         self._name, self._state = name, state
-        self._counts: dict[str, int] = {}
+        self._counts = counts or {}
 
     def __enter__(self) -> None:
         self._before = CURRENT.get()
@@ -66,6 +69,10 @@ class ReplayKey:
 
     def __exit__(self, *_: object) -> None:
         CURRENT.set(self._before)
+
+    def continuation(self) -> Callable[[RenderState], ReplayKey]:
+        """Return a picklable function that makes a copy of this key for the render state of another process."""
+        return partial(type(self), self._name, counts=dict(self._counts))
 
     def next_key(self, question: Question) -> str:
         """Return the key of the next answer to `question`."""

@@ -200,6 +200,10 @@ class SnapshotView(inputs.InputView, ABC):
         """See `InputView`."""
         return _live if CURRENT.get() is LIVE else _nested if CURRENT.get() is NESTED else nullcontext
 
+    def continuation(self) -> Callable[[Any], AbstractContextManager[object]]:
+        """See `InputView`."""
+        return (CURRENT.get() or self._replay_key).continuation()
+
     def without_files(self) -> inputs.InputView:
         """See `InputView`."""
         self.take_records()  # the copy must not list records that it lacks

@@ -11,12 +11,18 @@ if TYPE_CHECKING:
 
     from pyplay.config.options import RunOptions
     from pyplay.config.settings import Settings
+    from pyplay.content.collection_finder import Collections
     from pyplay.plugins.api.config import PluginConfig
     from pyplay.templating.secrets import SecretTexts
 
 
 class PluginFinder(Protocol):
     """Finds the user, collection and built-in plugins of a run."""
+
+    @property
+    def collections(self) -> Collections | None:
+        """The installed collections."""
+        ...
 
     def function(self, kind: str, name: str) -> Callable[..., Any] | None:
         """Return the filter, test or lookup `name`, or None if there is none."""

@@ -83,6 +83,20 @@ def _get_shared_manager(manager: Any, *_: Any, **__: Any) -> Any:
     return manager
 
 
+def added_names() -> set[str]:
+    """Return the full names of the modules and members that only callback plugins can import."""
+    modules = {
+        **_view_modules(),
+        **{f"plugins.callback.{name}": ["CallbackModule"] for name in ("default", "minimal", "oneline")},
+        "constants": ["COLOR_CODES"],
+        "plugins.callback": ["module_response_deepcopy", "strip_internal_keys"],
+        "utils.color": ["parsecolor", "ANSIBLE_COLOR"],
+        "utils.multiprocessing": ["context"],
+        "vars.manager": ["VariableManager"],
+    }
+    return {f"ansible.{module}.{member}".rstrip(".") for module in modules for member in ("", *modules[module])}
+
+
 def _view_modules() -> dict[str, dict[str, Any]]:
     return {
         "executor.stats": {"AggregateStats": AggregateStats},

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import atexit
 import gc
-import io
 import os
 import select
 import signal
@@ -22,6 +21,7 @@ import threading
 import weakref
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plugins.api.ansible.errors import AnsibleError
@@ -51,6 +51,10 @@ class Parent:
         self._sending, self._receiving = threading.RLock(), threading.Lock()
         # Calls run in a separate thread, where a signal handler cannot raise between a request and its reply.
         self._call_thread = ThreadPoolExecutor(1)
+
+    def start_thread(self) -> None:
+        """Start the thread that `call` needs now, rather than at the first call."""
+        self._call_thread.submit(int)
 
     def call(self, method: str, /, *args: Any, **kwargs: Any) -> Any:
         """Call `method` of the parent's served object. Return its result, or raise its exception."""
@@ -92,13 +96,13 @@ class Parent:
 class Child:
     """The parent's handle on a child process. The child is killed when this object is garbage collected.
 
-    `printed` holds the beginning of the child's output, if `fork` was asked to collect it.
+    `end` kills the child, waits for it and returns its exit code. `output` is a pipe that has what the child prints.
     """
 
-    def __init__(self, pid: int, channel: Channel, output: int | None) -> None:
+    def __init__(self, pid: int, channel: Channel, end: Callable[[], int], output: int | None = None) -> None:
         self.channel, self._pid, self._output = channel, pid, output
-        self.printed = bytearray()
-        self._reap = weakref.finalize(self, _reap, os.getpid(), pid, channel, output)
+        self._printed = bytearray()
+        self._reap = weakref.finalize(self, _reap, os.getpid(), end, channel, output)
         self._reap.atexit = False  # the child exits by itself when the parent does
 
     def outcome(self, served: Any, deadline: float | None = None) -> ValueOrError:
@@ -142,6 +146,17 @@ class Child:
         """Kill the child, but not the programs that it started. Return its exit status, or minus the signal number."""
         return self._reap() or 0
 
+    def is_connected(self) -> bool:
+        """Whether the child still has its end of the channel open."""
+        poll = select.poll()
+        poll.register(self.channel.socket, select.POLLHUP)
+        return not poll.poll(0)
+
+    def take_printed(self) -> bytearray:
+        """Return the beginning of what the child has printed since the last call."""
+        printed, self._printed = self._printed, bytearray()
+        return printed
+
     def _collect_output(self) -> None:
         """Read the child's output until a message arrives."""
         if self._output is None:
@@ -153,28 +168,33 @@ class Child:
             ready = dict(poll.poll(0 if self.channel.has_data else None))
             if self._output in ready:
                 data = os.read(self._output, _PIPE_BYTES)
-                self.printed += data[: MAX_PRINTED_BYTES - len(self.printed)]
+                self._printed += data[: MAX_PRINTED_BYTES - len(self._printed)]
                 if not data:
                     poll.unregister(self._output)
             if self.channel.has_data or self.channel.socket.fileno() in ready:
                 return
 
 
-def _reap(parent_pid: int, pid: int, channel: Channel, output: int | None) -> int:
-    """Kill the child `pid`, wait for it and close its files. Return its exit status, or minus the signal number."""
+def _reap(parent_pid: int, end: Callable[[], int], channel: Channel, output: int | None) -> int:
+    """End a child and close its files. Return its exit code."""
     if os.getpid() != parent_pid:  # a later fork has inherited the object
         return 0
-    wait_status = 0
-    with suppress(ProcessLookupError, ChildProcessError):
-        os.kill(pid, signal.SIGKILL)
-        wait_status = os.waitpid(pid, 0)[1]
+    code = end()
     channel.socket.close()
     if output is not None:
         os.close(output)
-    return os.waitstatus_to_exitcode(wait_status)
+    return code
 
 
-def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
+def kill_and_wait(pid: int) -> int:
+    """Kill the child `pid` and wait for it. Return its exit status, or minus the signal number."""
+    with suppress(ProcessLookupError, ChildProcessError):
+        os.kill(pid, signal.SIGKILL)
+        return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+    return 0
+
+
+def fork(*, session: bool) -> Child | Parent:
     """Fork. Return a `Child` in the parent process, and a `Parent` in the child. Raises OSError.
 
     The child exits when its parent does. If `session` is true, the child runs in a new session, without a terminal or
@@ -183,22 +203,19 @@ def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
     with suppress(OSError):
         sys.stdout.flush()
     parent_socket, child_socket = socket.socketpair()
-    reading, writing = os.pipe() if collect_output else (None, None)
     parent = os.getpid()
     pid = fork_safety.fork()
     if pid == 0:
         try:
-            _detach(parent, child_socket, writing, session=session)
+            _detach(parent, child_socket, session=session)
         except BaseException:  # noqa: BLE001  # the child must not continue in its parent's code
             os._exit(1)
         return Parent(Channel(child_socket))
     child_socket.close()
-    if writing is not None:
-        os.close(writing)
-    return Child(pid, Channel(parent_socket), reading)
+    return Child(pid, Channel(parent_socket), partial(kill_and_wait, pid))
 
 
-def _detach(parent: int, channel: socket.socket, output: int | None, *, session: bool) -> None:
+def _detach(parent: int, channel: socket.socket, *, session: bool) -> None:
     """In the child, drop the parent's exit handlers, sockets and pipes, and set up its own streams and signals.
 
     If the child kept the parent's sockets open, the parent's connections would not close when it closes them.
@@ -212,11 +229,6 @@ def _detach(parent: int, channel: socket.socket, output: int | None, *, session:
         os.dup2(devnull, 0)
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGCHLD):
             signal.signal(number, signal.SIG_DFL)
-    if output is not None:
-        os.dup2(output, 1)
-        os.dup2(output, 2)
-        stream = io.TextIOWrapper(io.FileIO(1, "w", closefd=False), "utf-8", "replace", write_through=True)
-        sys.stdout = sys.stderr = stream
     for fd in possible_descriptors() - {0, 1, 2, devnull, channel.fileno()}:
         with suppress(OSError):  # it is not open
             is_inherited = not session and os.get_inheritable(fd)  # from the program that started pyplay

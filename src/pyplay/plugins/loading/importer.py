@@ -16,6 +16,7 @@ import os
 import sys
 from contextlib import contextmanager
 from functools import partial
+from importlib.machinery import SourceFileLoader
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
@@ -34,7 +35,7 @@ if TYPE_CHECKING:
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)
 _SHIPPED_MODULE_UTILS = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
 _SHIMS = Path(api.__file__).parent
-_EXPORTED_DUNDERS = ("__version__", "__getattr__")
+_EXPORTED_PRIVATE_NAMES = ("__version__", "__getattr__", "_get_collection_metadata")
 _UTILS = "ansible.module_utils."
 
 
@@ -54,6 +55,9 @@ class Importer:
         self.collections = collections
         self._modules: dict[str, ModuleType] = {}
         self._extended: set[str] = set()
+        self._library_names: set[str] = set()
+        self._on_module: Callable[[ModuleType], None] = lambda _: None
+        self._on_library: Callable[[str], None] = self._library_names.add
         self._lock = ForkSafeLock()
         self._importlib = ModuleType("importlib")  # what `import importlib` gives a plugin
         self._importlib.__dict__.update(import_module=self.import_module, __getattr__=partial(getattr, importlib))
@@ -64,6 +68,14 @@ class Importer:
         with self._lock:
             self._extended.update(name[:end] for end in range(len(name) + 1) if f"{name}."[end] == ".")
             vars(self.module(name)).update(members)
+
+    def watch(self, on_module: Callable[[ModuleType], None], on_library: Callable[[str], None]) -> None:
+        """Report all earlier and later imports: this importer's modules when they are complete, and others by name."""
+        self._on_module, self._on_library = on_module, on_library
+        for module in list(self._modules.values()):
+            on_module(module)
+        for name in self._library_names:
+            on_library(name)
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
@@ -99,6 +111,7 @@ class Importer:
         root = full.partition(".")[0]
         if root not in ROOTS:
             imported = builtins.__import__(name, globals, locals, fromlist or (), level)
+            self._on_library(full)
             return self._importlib if imported is importlib else imported
         with self._lock:
             module = self.module(full)
@@ -113,9 +126,19 @@ class Importer:
         """Implement `importlib.import_module` for plugin code."""
         full = importlib.util.resolve_name(name, package)
         if full.partition(".")[0] not in ROOTS:
-            return importlib.import_module(name, package)
+            library = importlib.import_module(name, package)
+            self._on_library(full)
+            return library
         with self._lock:
             return self.module(full)
+
+    def provides(self, name: str, member: str) -> bool:
+        """Whether plugins can import the module `name`, and its `member` unless that is ""."""
+        try:
+            module = self._import(name, fromlist=[member or "*"])
+        except ModuleNotFoundError as error:
+            return not str(error.name).startswith("ansible.")  # a missing library is another matter
+        return not member or hasattr(module, member)
 
     def module(self, name: str) -> ModuleType:
         """Import the module `name`, which is in `ansible` or `ansible_collections`. Raises ImportError."""
@@ -133,6 +156,7 @@ class Importer:
             raise
         if parent_module is not None:
             setattr(parent_module, last, module)
+        self._on_module(module)
         return module
 
     def _submodule(self, package: str, name: str) -> None:
@@ -268,12 +292,14 @@ def _import_shim(name: str) -> ModuleType | None:
 def _is_exported(name: str, value: object) -> bool:
     """Whether plugins see this member of a shim. They get a submodule only as their run's copy."""
     is_submodule = isinstance(value, ModuleType) and value.__name__.startswith(api.__name__)
-    return not is_submodule and (name in _EXPORTED_DUNDERS or not name.startswith("_"))
+    return not is_submodule and (name in _EXPORTED_PRIVATE_NAMES or not name.startswith("_"))
 
 
 def compile_file(path: str) -> CodeType:
     """Return the code of a Python file. Raises OSError, SyntaxError."""
     inputs.read_ahead("code", path)
+    if path.startswith(_SHIPPED_MODULE_UTILS) and (code := SourceFileLoader("shipped", path).get_code("shipped")):
+        return code  # our own files have cached bytecode
     with inputs.open_bytes(path) as stream:
         return compile(stream.read(), path, "exec", dont_inherit=True)
 

@@ -19,7 +19,7 @@ from pyplay.plugins.isolation.threads import ThreadError
 from pyplay.plugins.network.gate import DryRun, Review
 from pyplay.plugins.network.importing import PrivateImporter
 from pyplay.plugins.network.modules import run_module
-from pyplay.plugins.network.probing import OUTSIDE_SESSION, READERS, Probe, write_no_backup
+from pyplay.plugins.network.probing import OUTSIDE_SESSION, READERS, Probe
 from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.sanitizer import add_deprecators
@@ -165,8 +165,6 @@ class Device:
         text = str(secret)
         for form in (text, json.dumps(text, ensure_ascii=False)[1:-1], escape(text, quote=False), quote_plus(text)):
             self._secrets.add(form, derived=True)
-
-    write_no_backup = staticmethod(write_no_backup)
 
     def allow_only(self, requests: Iterable[str], *, is_partial: bool, may_save: bool, stops: bool) -> None:
         """Put this call under a `Review` with these arguments."""

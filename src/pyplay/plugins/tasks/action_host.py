@@ -22,7 +22,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.api.variables import touched_variables, with_plugin_variables
 from pyplay.plugins.isolation.threads import Interrupted
-from pyplay.plugins.tasks.action_values import as_data, texts_in
+from pyplay.plugins.tasks.action_values import as_data, texts_in, unknown_of
 from pyplay.plugins.tasks.host_files import private_file
 from pyplay.plugins.tasks.module_program import module_program
 from pyplay.source import inputs
@@ -30,7 +30,7 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.background import Background
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError, find_causing_unknown, unknown_in
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -253,17 +253,8 @@ class TaskHost:
 
         `value` may also be an error that such an unknown value caused.
         """
-        if (unknown := self.unknown_of(value)) is not None:
+        if self._plans and (unknown := unknown_of(value)) is not None:
             raise self._end(UnknownUseError(unknown))
-
-    def unknown_of(self, value: Any) -> Unknown | None:
-        """Return the `Unknown` in `value`, or None. If `value` is an error, return the `Unknown` that caused it.
-
-        Outside planning, this always returns None.
-        """
-        if not self._plans:
-            return None
-        return find_causing_unknown(value) if isinstance(value, Exception) else unknown_in(value)
 
     def make_copy(self, data: bytes) -> str:
         """Return the path of a private local file with `data`. It is removed when the task ends."""
@@ -284,11 +275,11 @@ class TaskHost:
         return answer
 
     def warn(self, diagnostic: Diagnostic) -> None:
-        """Show a warning from a plugin that runs in a forked process."""
+        """Show a warning from a plugin that runs in another process."""
         self.plugin_env.display.warning(diagnostic)
 
     def learn(self, secrets: Sequence[str], notices: Sequence[Diagnostic], records: Mapping[str, Any] | None) -> None:
-        """Merge the secrets, warnings and recorded reads that a plugin's forked process has collected."""
+        """Merge the secrets, warnings and recorded reads that a plugin's process has collected."""
         for secret in secrets:
             self._call.templar.environment.secrets.add(secret)
         self._call.templar.notices.extend(notices)

@@ -17,8 +17,9 @@ from pyplay.source.yaml import load_text
 from pyplay.templating.lookup_call import lookup_call
 
 if TYPE_CHECKING:
-    from pyplay.actions.base import ActionCall
     from pyplay.plugins.tasks.action_host import TaskHost
+    from pyplay.source.vault import VaultSecrets
+    from pyplay.templating.templar import Templar
 
 
 class ActionLoader(DataLoader):
@@ -26,18 +27,19 @@ class ActionLoader(DataLoader):
 
     find_vars_files: Any = VarsLoader.find_vars_files
 
-    def __init__(self, call: ActionCall, host: TaskHost) -> None:
-        super().__init__(lookup_call(call.templar))
-        self.action_call, self.host, self.check_known = call, host, host.check_known
+    def __init__(self, templar: Templar, vault: VaultSecrets | None, host: TaskHost) -> None:
+        super().__init__(lookup_call(templar))
+        self._templar, self._vault_secrets, self.host, self.check_known = templar, vault, host, host.check_known
 
     @property
     def _vault(self) -> VaultLib:
-        return VaultLib.of(self.action_call.vault, self.action_call.templar.environment.secrets.add)
+        return VaultLib.of(self._vault_secrets, self._templar.environment.secrets.add)
 
     def _parse(self, data: Any) -> Any:
-        call, text = self.action_call, os.fsdecode(data.read() if hasattr(data, "read") else data)
+        text = os.fsdecode(data.read() if hasattr(data, "read") else data)
         return decrypted_copy(
-            load_text(str.__str__(text), "<plugin>", vault=call.vault, trusted=may_be_evaluated(data)), call.templar
+            load_text(str.__str__(text), "<plugin>", vault=self._vault_secrets, trusted=may_be_evaluated(data)),
+            self._templar,
         )
 
     def get_real_file(self, file_path: Any, decrypt: bool = True) -> str:  # noqa: FBT001, FBT002

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Computed, Trusted
+from pyplay.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 from pyplay.templating.values import finish
 
 if TYPE_CHECKING:
@@ -38,3 +39,8 @@ def texts_in(value: Any) -> Iterator[str]:
     elif is_map(value) or is_list(value):
         for member in value.values() if is_map(value) else value:
             yield from texts_in(member)
+
+
+def unknown_of(value: Any) -> Unknown | None:
+    """Return the `Unknown` in `value`, or None. If `value` is an error, return the `Unknown` that caused it."""
+    return find_causing_unknown(value) if isinstance(value, Exception) else unknown_in(value)

@@ -9,7 +9,6 @@ from pyplay.contract.values import variable
 from pyplay.playbook.keywords import TASK_FIELDS, Takes
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.api.ansible.playbook.play import Play
-from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.api.ansible.playbook.role import Role
 from pyplay.plugins.api.ansible.playbook.task import Task
 from pyplay.plugins.api.ansible.plugins.become import BecomeBase
@@ -23,12 +22,10 @@ from pyplay.tasks.keywords import environment_of
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.actions.base import ActionCall
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
     from pyplay.plugins.api.managers import VariableManager
     from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.tasks.context import RemoteRequest
+    from pyplay.plugins.tasks.action_inputs import ActionInputs
     from pyplay.templating.templar import Templar
 
 _CONDITIONS = [row.name for row in TASK_FIELDS if row.takes is Takes.CONDITIONS]
@@ -54,34 +51,32 @@ class _PlayView(Play):
 class TaskView(Task):
     """A plugin's `self._task`. Keywords that `__init__` does not set are rendered when the plugin reads them."""
 
-    def __init__(
-        self, call: ActionCall, request: RemoteRequest, context: PlayContext, loader: Any, manager: VariableManager
-    ) -> None:
-        super().__init__(call.task)
-        task, background = call.task, request.background
-        self._call, self._uuid, self._loader = call, str(task.id), loader
-        self._role, self.play = task.role and Role(task.role), _PlayView(request.play, call.templar, manager)
+    def __init__(self, action: ActionInputs, templar: Templar, loader: Any, manager: VariableManager) -> None:
+        super().__init__(action.task)
+        task, background, context = action.task, action.background, action.context
+        self._templar, self._uuid, self._loader = templar, str(task.id), loader
+        self._role, self.play = task.role and Role(task.role), _PlayView(action.play, templar, manager)
         self._variable_manager = self.play.get_variable_manager()
-        self.action, self.args = str(task.action), as_data(call.args)
-        self.check_mode, self.diff, self.no_log = call.check_mode, call.diff, request.private
-        self.delegate_to, self.connection = call.delegate, context.connection
+        self.action, self.args = str(task.action), action.args
+        self.check_mode, self.diff, self.no_log = context.check_mode, context.diff, context.no_log
+        self.delegate_to, self.connection = action.delegate, context.connection
         self.become, self.become_method = context.become, context.become_method
         self.async_val = background.seconds if background else 0
-        self.poll = background.poll if background else call.settings.poll_interval
-        self.environment: Any = [environment_of(call.templar, task)]
+        self.poll = background.poll if background else templar.environment.settings.poll_interval
+        self.environment: Any = [environment_of(templar, task)]
 
     def _shown(self, value: Any) -> Any:
         return value  # Do not convert the value, so that its conditions can still be evaluated. It is already a copy.
 
     def _keyword(self, name: str) -> Any:
-        raw = getattr(self._call.task, name)
-        return as_data(raw) if name in _UNRENDERED else self._call.templar.resolve(raw)
+        raw = getattr(self.source, name)
+        return as_data(raw) if name in _UNRENDERED else self._templar.resolve(raw)
 
     @cached_property
     def name(self) -> str:
         """The task's name, rendered if that is possible."""
-        raw_name = self._call.task.name or ""
-        rendered = self._call.templar.render(raw_name)
+        raw_name = self.source.name or ""
+        rendered = self._templar.render(raw_name)
         return rendered if isinstance(rendered, str) else raw_name
 
     def copy(self, *_: Any, **__: Any) -> TaskView:
@@ -103,41 +98,20 @@ class TaskView(Task):
         return {str(name): str(value) for level in levels if level for name, value in level.items()}
 
 
-def play_context(connection: ConnectionOptions, become: BecomeOptions | None) -> PlayContext:
-    """Return a plugin's `self._play_context` for these connection and become options."""
-    context = PlayContext(
-        connection="ssh" if connection.kind == "openssh" else connection.kind,
-        remote_addr=connection.address,
-        port=connection.port,
-        remote_user=connection.user,
-        password=connection.password,
-        private_key_file=connection.private_key_file,
-        timeout=int(connection.timeout),
-        executable=connection.shell_executable,
-    )
-    if become is not None:
-        context.become, context.become_method, context.become_user = True, become.method, become.user
-        context.become_pass, context.become_exe, context.become_flags = become.password, become.exe, become.flags or ""
-    return context
-
-
 class ConnectionView(ConnectionBase):
     """A plugin's `self._connection`: the task's actual connection, behind the API of Ansible's connection plugins."""
 
     has_pipelining = True
 
-    def __init__(self, host: TaskHost, call: ActionCall, route: ConnectionOptions, context: PlayContext) -> None:
+    def __init__(self, host: TaskHost, action: ActionInputs, templar: Templar) -> None:
+        context, settings = action.context, templar.environment.settings
         super().__init__(context)
         self.pyplay_host = host
         self.transport = self._load_name = self.ansible_name = str(context.connection)
-        self._remote_is_local = route.kind == "local"
-        names = ("port", "password", "private_key_file", "ssh_args", "ssh_common_args", "ssh_extra_args")
-        _set_options(self, {name: getattr(route, name) for name in (*names, "ssh_executable", "host_key_checking")})
-        _set_options(self, {"host": route.address, "remote_addr": route.address, "remote_user": route.user})
-        _set_options(self, {"timeout": context.timeout, "pipelining": True, **dict(route.engine_options)})
-        _set_options(self, route.plugin.values if route.plugin else {})
-        async_dir = variable(call.templar, "ansible_async_dir") or call.settings.async_dir or "~/.ansible_async"
-        _set_options(self._shell, {"async_dir": async_dir, "remote_tmp": call.settings.remote_tmp})
+        self._remote_is_local = context.connection == "local"
+        _set_options(self, action.connection_options)
+        async_dir = variable(templar, "ansible_async_dir") or settings.async_dir or "~/.ansible_async"
+        _set_options(self._shell, {"async_dir": async_dir, "remote_tmp": settings.remote_tmp})
         _set_options(self._shell, {"admin_users": ["root", "toor"], "system_tmpdirs": ["/var/tmp", "/tmp"]})  # noqa: S108
         if context.become:
             self.become = BecomeBase()

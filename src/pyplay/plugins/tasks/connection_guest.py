@@ -19,7 +19,7 @@ from pyplay.plugins.api.ansible.plugins.become import BecomeBase
 from pyplay.plugins.api.text import to_bytes
 from pyplay.plugins.isolation.process import WithDescriptors
 from pyplay.plugins.loading.class_plugins import describe_exception
-from pyplay.plugins.tasks.action_views import play_context
+from pyplay.plugins.tasks.action_inputs import play_context
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.shipping.session import MAX_OUTPUT
 

@@ -1,17 +1,15 @@
 """Find, load and cache the action, become and connection plugins that one worker's tasks use.
 
-A plugin's imports are first tried in a *trial process*, a short-lived fork. If they change no process-wide state, the
-worker runs them, too. Later calls of the plugin then find the libraries already loaded.
+Action plugins run in the processes of `warm`. The imports of a become or connection plugin are first tried in a
+*trial process*, a short-lived fork. If they change no process-wide state, the worker runs them, too. The process of
+each host then finds the libraries already loaded.
 """
 
 from __future__ import annotations
 
-import asyncio
-import io
 import os
 import threading
-from collections import defaultdict
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
@@ -19,17 +17,18 @@ from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.collection_finder import split_name
 from pyplay.content.collection_homes import install_hint
 from pyplay.content.plugin_refusals import diagnose_unsupported, is_portable_device_action
-from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, not_on_cluster
+from pyplay.diagnostics.errors import OptionsError, PlaybookError, not_on_cluster
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.process import PluginProcess
-from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
+from pyplay.plugins.isolation.threads import PluginThreads
 from pyplay.plugins.loading.class_plugins import PluginFile
+from pyplay.plugins.tasks.action_inputs import play_context
 from pyplay.plugins.tasks.action_run import ActionRun
-from pyplay.plugins.tasks.action_views import play_context
 from pyplay.plugins.tasks.become import with_become_plugin
 from pyplay.plugins.tasks.connection import connection_keywords, with_connection_plugin
 from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
+from pyplay.plugins.tasks.warm.pool import Pool
 from pyplay.source import inputs
 from pyplay.source.blocking import refuse_ahead, require_thread
 from pyplay.startup.fork_safety import cached_property
@@ -41,31 +40,28 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.content.collection_finder import ResolvedPlugin
-    from pyplay.plugins.adapters.user_plugins import UserPlugins
     from pyplay.plugins.network.device import Device
     from pyplay.plugins.network.devices import Devices
+    from pyplay.plugins.tasks.warm.replica import Replica
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import OptionReader
     from pyplay.tasks.hosts.option_sources import OptionSources
     from pyplay.tasks.remote import TaskRemote
 
-_FILES_PER_FORK = 8  # a call holds up to four file descriptors; half of the limit is left for connections
-_ACTION_SHIMS = ("plugins.action", "plugins.loader", "utils.display", "module_utils.common.arg_spec")
+_SPARE_PROCESSES = 4  # of a plugin, while another one is in use
 
 
 class PluginRuntime:
     """Implements `TaskPlugins`."""
 
-    def __init__(self, plugins: UserPlugins) -> None:
-        self._classes, self._plugin_env = plugins.classes, plugins.plugin_env
-        self._actions: dict[ResolvedPlugin, PluginCode] = {}
+    def __init__(self, worker: Replica) -> None:
+        self._worker, self._classes, self._plugin_env = worker, worker.plugins.classes, worker.plugins.plugin_env
+        self._pools: dict[PluginFile, Pool] = {}
         self._loaded: dict[PluginFile, PluginCode] = {}
         self._devices: Devices | None = None
         self._devices_lock = threading.Lock()
-        self._preparing: defaultdict[ResolvedPlugin, asyncio.Lock] = defaultdict(asyncio.Lock)
         self._loading: dict[PluginFile, threading.Lock] = {}
-        self._forks = threading.Semaphore(max(os.sysconf("SC_OPEN_MAX") // _FILES_PER_FORK, 4))
 
     @cached_property
     def _threads(self) -> PluginThreads:
@@ -75,21 +71,20 @@ class PluginRuntime:
         self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
     ) -> Any:
         """Run an action plugin and return the task's result. Raises the same exceptions as built-in actions."""
-        threads, device = self._threads, cast("Device | None", await remote.device())
-        if device is not None and split_name(plugin.name) and plugin.path:
-            if (file := _action_file(plugin, call, on_device=True)) not in self._loaded:
-                self._loaded[file] = PluginCode(file, self._plugin_env())
-            return await ActionRun(self._loaded[file], call, context, remote, device).result(threads, None)
-        async with self._preparing[plugin]:
-            if plugin not in self._actions:
-                file, seconds = _action_file(plugin, call), call.settings.plugin_timeout
-                try:
-                    self._actions[plugin] = await threads.run(
-                        lambda: self._prepare_action(file, seconds), io.StringIO()
-                    )
-                except ThreadError as error:
-                    raise error.raised from None
-        return await ActionRun(self._actions[plugin], call, context, remote, device).result(threads, self._forks)
+        device = cast("Device | None", await remote.device())
+        on_device = bool(device is not None and split_name(plugin.name) and plugin.path)
+        file = _action_file(plugin, call, on_device=on_device)
+        if file not in self._loaded:
+            self._loaded[file] = PluginCode(file, self._plugin_env())
+        run = ActionRun(self._loaded[file], call, context, remote, device)
+        return await run.result(self._worker, self._threads, None if on_device else partial(self._pool, file))
+
+    def _pool(self, file: PluginFile) -> Pool:
+        for other in self._pools.keys() - {file}:
+            self._pools[other].close_idle(keep=_SPARE_PROCESSES)
+        if file not in self._pools:
+            self._pools[file] = Pool(file, self._worker, self._threads)
+        return self._pools[file]
 
     def device(self, reader: OptionReader, remote: TaskRemote, context: TaskContext, access: HostAccess) -> Device:
         """Return the network device that the task of `reader` runs on. Raises AuthorError."""
@@ -102,17 +97,6 @@ class PluginRuntime:
         file, route, become, values = devices.read(*reader.device_route(), read)
         plans = bool(context.options.planning)
         return Device(devices, remote, file, route, become, values, play_context(route, become), plans=plans)
-
-    def _prepare_action(self, file: PluginFile, seconds: float) -> PluginCode:
-        """Return an action plugin, and import its libraries if that is safe."""
-        code = PluginCode(file, self._plugin_env())
-        for name in _ACTION_SHIMS:
-            code.plugin_env.importer.import_module(f"ansible.{name}")
-        # An error is ignored here, because each call of the plugin will hit and report it.
-        with suppress(AuthorError), _trial(code) as trial:
-            if trial("imports_are_harmless", seconds):
-                code.import_libraries()
-        return code
 
     def become(self, name: str, become: BecomeOptions, sources: OptionSources) -> BecomeOptions:
         """Return `become` configured to use the plugin called `name`. Raises AuthorError.

@@ -89,8 +89,8 @@ class ActionBase(AnsiblePlugin):
         if self._VALID_ARGS and (unknown := sorted(set(task.args).difference(self._VALID_ARGS))):
             valid_args = ", ".join(sorted(self._VALID_ARGS))
             raise AnsibleActionFail(f"{task.action} has no option {', '.join(unknown)}; its options are {valid_args}")
-        if self._early_needs_tmp_path() and self._connection._shell.tmpdir is None:
-            self._make_tmp_path()
+        if self._early_needs_tmp_path() and self._connection._shell.pyplay_tmpdir is None:
+            self._connection._shell.pyplay_tmpdir = self._make_tmp_path
         return {}
 
     def cleanup(self, force: bool = False) -> None:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Callable, Iterable
 
 
 class ShellBase(AnsiblePlugin):
@@ -24,10 +24,21 @@ class ShellBase(AnsiblePlugin):
     _SHELL_AND = "&&"
     _SHELL_OR = "||"
     _SHELL_REDIRECT_ALLNULL = "> /dev/null 2>&1"
+    pyplay_tmpdir: Callable[[], str] | str | None = None  # `tmpdir`, or the function that makes it
 
     def __init__(self, executable: str = "/bin/sh") -> None:
         self.executable = executable
-        self.tmpdir: str | None = None
+
+    @property
+    def tmpdir(self) -> str | None:
+        """The temporary directory on the host. Most plugins that ask for one never use it, so it is made late."""
+        if callable(self.pyplay_tmpdir):
+            self.pyplay_tmpdir = self.pyplay_tmpdir()
+        return self.pyplay_tmpdir
+
+    @tmpdir.setter
+    def tmpdir(self, path: str | None) -> None:
+        self.pyplay_tmpdir = path
 
     def quote(self, cmd: str) -> str:
         """Quote `cmd` as a single shell word."""

@@ -1,0 +1,139 @@
+"""The plugin's side of a call: build the objects that it expects, run it, and convert its result or exception."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
+from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
+from pyplay.playbook.action_table import traits_of
+from pyplay.plugins.adapters import ara
+from pyplay.plugins.api.ansible.errors import (
+    AnsibleActionFail,
+    AnsibleActionNoCheckMode,
+    AnsibleActionSkip,
+    AnsibleConnectionFailure,
+)
+from pyplay.plugins.api.managers import VariableManager
+from pyplay.plugins.api.templar import PluginTemplar
+from pyplay.plugins.api.variables import TaskVars
+from pyplay.plugins.loading.class_plugins import LoadedPlugin, describe_exception
+from pyplay.plugins.tasks.action_loader import ActionLoader
+from pyplay.plugins.tasks.action_values import as_data
+from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
+from pyplay.shipping.sanitizer import sanitize
+from pyplay.source.shapes import is_map
+from pyplay.templating.values import UnstorableError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.plugins.loading.class_plugins import PluginFile
+    from pyplay.plugins.tasks.action_host import TaskHost
+    from pyplay.plugins.tasks.action_inputs import ActionInputs
+    from pyplay.plugins.tasks.warm.replica import Replica
+    from pyplay.templating.templar import Templar
+
+_ALLOWED_INTERNAL_KEYS = (
+    NO_LOG_KEY,
+    "_ansible_verbose_always",
+    "_ansible_verbose_override",
+    "_ansible_facts_cacheable",
+)
+"""The internal keys that a plugin's result may contain. Others are dropped, because they may come from a host."""
+
+
+class PluginCall:
+    """One call of the action plugin in `file`."""
+
+    def __init__(self, file: PluginFile, action: ActionInputs, templar: Templar, run: Replica, host: TaskHost) -> None:
+        self._file, self._action, self._templar = file, action, templar
+        self._run, self._host = run, host
+
+    def result(
+        self, load: Callable[[], LoadedPlugin], on_error: Callable[[BaseException], None] = lambda _: None
+    ) -> dict[str, Any]:
+        """Load and run the plugin, and return its result. `on_error` sees its exception before that is converted."""
+        try:
+            return self._call(load())
+        except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
+            on_error(error)
+            try:
+                return self._handle_error(error)
+            except UnstorableError as unstorable:  # the result attached to the exception cannot be serialized
+                return self._handle_error(unstorable)
+
+    def _call(self, loaded: LoadedPlugin) -> dict[str, Any]:
+        action, templar, host = self._action, self._templar, self._host
+        loader = ActionLoader(templar, self._run.vault, host)
+        self._check_class(loaded)
+        variables = TaskVars.of(templar, host.check_known)
+        task = TaskView(action, templar, loader, self._manager(host))
+        if access := self._run.variables.store.play_value(ara.PLAY_VALUE):
+            vars(task.play).update(_uuid=access.play_uuid, _ara_client=ara.connect(access))
+        connection = ConnectionView(host, action, templar)
+        if action.device_options is not None:
+            connection.lead_to_device(action.device_options)
+        plugin = loaded.create(
+            task=task,
+            connection=connection,
+            play_context=action.context,
+            loader=loader,
+            templar=PluginTemplar(loader, variables),
+            shared_loader_obj=None,
+        )
+        if action.device_options is not None and self._run.options.planning:
+            from pyplay.plugins.network.probing import write_no_backup  # noqa: PLC0415  # only for devices
+
+            write_no_backup(plugin, as_data(action.args))
+        if not plugin._supports_check_mode:  # noqa: SLF001
+            host.stop_plan("it does not support check mode")
+        try:
+            result = plugin.run(task_vars=variables)
+        except AnsibleActionNoCheckMode:
+            host.stop_plan("it does not support check mode")
+            raise
+        finally:
+            plugin.cleanup()
+        if result is not None and not is_map(result):
+            raise TypeError(f"run() must return a dict, not {type(result).__name__}")
+        return _sanitize(result or {})
+
+    def _manager(self, host: TaskHost) -> VariableManager:
+        variables: Any = self._run.variables
+
+        def variables_of(name: str | None, play: Any, task: Any) -> TaskVars:
+            return TaskVars.of(variables.templar(name, play or self._action.play, task), host.check_known)
+
+        return VariableManager(variables_of, variables.inventory, self._run.options)
+
+    def _check_class(self, loaded: LoadedPlugin) -> None:
+        task = self._action.task
+        once = task.run_once or traits_of(task.resolved_action).once_per_batch
+        if loaded.cls.BYPASS_HOST_LOOP and not once:
+            message = f"the action plugin '{loaded.file.name}' must run once for all hosts (BYPASS_HOST_LOOP)"
+            raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
+
+    def _handle_error(self, error: BaseException) -> dict[str, Any]:
+        """If `error` ends the task without a failure, return the result. Otherwise raise the matching pyplay error."""
+        if isinstance(error, AnsibleActionSkip):
+            return {**_sanitize(error.result), "skipped": True, "msg": str(error)}
+        if isinstance(error, AnsibleActionNoCheckMode):
+            return {**_sanitize(error.result), "changed": False, "msg": str(error)}
+        if isinstance(error, AnsibleActionFail):
+            raise ActionRefused(**{**_sanitize(error.result), "msg": str(error)})
+        cause = error.__cause__
+        if isinstance(cause, PyplayError) and str(cause) == str(error):  # our own error, which the plugin did not catch
+            raise cause
+        if isinstance(error, AnsibleConnectionFailure):
+            target = self._action.delegate or self._action.host
+            raise HostUnreachable(target, target, str(error))
+        if isinstance(error, (AuthorError, ActionFailed)):
+            raise error
+        raise ActionRefused(f"Task failed: {describe_exception(error)} ({self._file.origin_of(error)})")
+
+
+def _sanitize(result: Any) -> dict[str, Any]:
+    data = {str(key): value for key, value in as_data(result).items()}
+    flags = {key: True for key in _ALLOWED_INTERNAL_KEYS if data.get(key)}
+    return sanitize(data) | flags

@@ -1,0 +1,257 @@
+"""Find out whether a call of an action plugin has left anything in its process that the next call could notice.
+
+Finding too much only costs a new process, so little is repaired. The exceptions are what many plugins change in
+every call: the directory, the umask, log handlers and `functools` caches.
+
+Code is watched in three degrees:
+
+- The plugin's file needs no watching, since it runs afresh for each call.
+- Collections, `module_utils` and the `ansible.*` modules must be unchanged at any depth.
+- A library that these import may fill its caches. But its modules must get no new names, and its functions, methods
+  and classes must not be replaced.
+"""
+
+from __future__ import annotations
+
+import gc
+import itertools
+import locale
+import logging
+import os
+import resource
+import signal
+import socket
+import sys
+import tempfile
+import threading
+from collections import deque
+from contextlib import suppress
+from functools import partial
+from types import FunctionType, ModuleType, SimpleNamespace
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.startup.portable import possible_descriptors
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Mapping
+
+    from pyplay.plugins.loading.importer import Importer
+
+_OWN_MODULES = ("ansible.", "ansible_collections.", "pyplay.plugins.api.ansible.")
+_PATCHED_BY_LIBRARIES = ("builtins", "socket", "ssl")  # by those that add a proxy or a trust store, for example
+_DIRECTORY = getattr(os, "O_PATH", os.O_RDONLY)
+_LIMITS = [getattr(resource, name) for name in dir(resource) if name.startswith("RLIMIT_")]
+_SIGNALS = signal.valid_signals()
+_MAX_GROWTH = 3  # of the memory after the first call. Libraries that expect a fork for each task may leak.
+_ABSENT = object()
+
+
+class Leftovers:
+    """Compares this process before and after each call. `importer` loads the plugin's own modules."""
+
+    def __init__(self, importer: Importer) -> None:
+        self._own: list[_ModuleState] = []
+        seen: dict[int, object] = {}
+        self._libraries = _Libraries()
+        importer.watch(lambda module: self._own.append(_ModuleState(module, seen)), self._libraries.add)
+        self._first_size = 0
+        self._idle_group, self._directory, self._umask = os.getpgrp(), os.open(".", _DIRECTORY), os.umask(0o077)
+        os.umask(self._umask)  # it can only be read by changing it
+        self._path = list(sys.path)
+
+    def begin_call(self) -> None:
+        """Note the state, and start a process group for the programs that the call starts."""
+        os.setpgid(0, 0)
+        self._loggers = {logger: _LoggerState(logger) for logger in _loggers()}
+        self._process, self._modules = _process_state(), dict(sys.modules)
+
+    def accept_path(self) -> None:
+        """Call this when the plugin's file has run. What that adds to `sys.path` may stay, since every call adds it."""
+        sys.path[:] = self._path = list(dict.fromkeys(sys.path))
+
+    def end_call(self) -> str:
+        """Tidy up. Return something that the call has left behind, for a message, or "" if there is nothing."""
+        try:
+            self._tidy_up()
+            return next(self._find(), "")
+        except Exception as error:  # noqa: BLE001  # the plugin may have broken anything
+            return f"a state that cannot be checked ({type(error).__name__})"
+
+    def _tidy_up(self) -> None:
+        os.setpgid(0, self._idle_group)
+        os.fchdir(self._directory)
+        os.umask(self._umask)
+        for logger in _loggers():
+            (self._loggers.get(logger) or _LoggerState(logging.Logger(""))).restore(logger)  # noqa: LOG001  # a blank one
+        for module in self._own:
+            module.clear_caches()
+
+    def _find(self) -> Iterator[str]:
+        yield from (f"a change of {part}" for part, now in _process_state().items() if now != self._process[part])
+        if sys.path != self._path:
+            yield "a change of sys.path"
+        if _has_running_programs():
+            yield "a running program"
+        yield from (f"a change in {module.name}" for module in self._own if not module.is_unchanged())
+        yield from (f"a change in {name}" for name in self._libraries.patched_modules())
+        if any(sys.modules.get(name, module) is not module for name, module in self._modules.items()):
+            yield "a change in sys.modules"
+        size = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+        self._first_size = self._first_size or size
+        if size > _MAX_GROWTH * self._first_size:
+            yield "much data in memory"
+
+
+def _process_state() -> dict[str, object]:
+    return {
+        "the environment": dict(os.environ),
+        "the user": (os.geteuid(), os.getegid()),
+        "limits": (os.nice(0), *map(resource.getrlimit, _LIMITS), sys.getrecursionlimit(), socket.getdefaulttimeout()),
+        "open files": (possible_descriptors(), *(os.fstat(number).st_ino for number in range(3))),
+        "standard streams": (sys.stdin, sys.stdout, sys.stderr, sys.stdout.closed),
+        "threads": threading.enumerate(),
+        "signals": (*map(signal.getsignal, _SIGNALS), signal.pthread_sigmask(signal.SIG_BLOCK, ())),
+        "the alarm": signal.getitimer(signal.ITIMER_REAL),
+        "the locale": locale.setlocale(locale.LC_ALL),
+        "Python's settings": (*sys.argv, sys.getprofile(), gc.isenabled(), tempfile.gettempdir()),
+    }
+
+
+def _has_running_programs() -> bool:
+    """Whether the call's process group still has members. A later call's timeout would kill them."""
+    with suppress(ProcessLookupError):
+        os.killpg(os.getpid(), 0)
+        return True
+    return False
+
+
+class _Libraries:
+    """The modules and classes of the libraries that the plugin's own code imports, and so could patch."""
+
+    def __init__(self) -> None:
+        self._imports: set[str] = set()
+        self._modules: set[str] = set()
+        self._namespaces: list[tuple[str, Mapping[str, Any], dict[str, Any]]] = []
+        for name in _PATCHED_BY_LIBRARIES:
+            self.add(name)
+
+    def add(self, imported: str) -> None:
+        """Watch the whole package of the module `imported`, as far as it is loaded."""
+        package = imported.partition(".")[0]
+        if imported in self._imports or package == "pyplay":
+            return
+        self._imports.add(imported)
+        for name in sys.modules.keys() - self._modules:
+            if name.partition(".")[0] == package and type(module := sys.modules[name]) is ModuleType:
+                self._modules.add(name)
+                classes = (value for value in vars(module).values() if issubclass(type(value), type))
+                for owner in module, *(cls for cls in classes if cls.__module__ == name != "builtins"):
+                    self._namespaces.append((name, vars(owner), dict(vars(owner))))
+
+    def patched_modules(self) -> Iterator[str]:
+        for module, names, before in [each for each in self._namespaces if each[1] != each[2]]:
+            # A class may cache data in a new attribute, and a module with `__getattr__` loads its members late.
+            may_grow = "__module__" in names or "__getattr__" in names
+            for name in _changed_names(before, names):
+                is_new_method = "__module__" in names and isinstance(names.get(name), FunctionType)
+                if callable(before.get(name)) or is_new_method or (name not in before and not may_grow):
+                    yield module
+            before.update(names)
+
+
+def _changed_names(before: dict[str, Any], now: Mapping[str, Any]) -> list[str]:
+    """Return the changed names of a namespace, except for what Python itself adds, such as imported submodules."""
+    changed = (name for name in before.keys() | now.keys() if before.get(name, _ABSENT) is not now.get(name, _ABSENT))
+    return [
+        name for name in changed if not (_is_bookkeeping(name, now.get(name)) or isinstance(now.get(name), ModuleType))
+    ]
+
+
+def _is_bookkeeping(name: str, value: object) -> bool:
+    """Whether this is an entry such as `__builtins__` or `__warningregistry__`."""
+    return name.startswith("__") and name.endswith("__") and type(value) is not FunctionType
+
+
+class _ModuleState:
+    """All that can be reached from `module` without passing through a library's objects, or those already `seen`."""
+
+    def __init__(self, module: ModuleType, seen: dict[int, object]) -> None:
+        self.name = module.__name__
+        self._namespaces: list[tuple[Mapping[str, Any], dict[str, Any]]] = []
+        self._contents: list[tuple[Callable[[], object], object]] = []  # how to read each, and what it was
+        self._caches: list[Any] = []
+        pending = self._add_namespace(vars(module))
+        while pending:
+            value = pending.pop()
+            if type(value) not in (str, int, bool) and id(value) not in seen:
+                seen[id(value)] = value
+                pending += self._add(value)
+
+    def _add_namespace(self, names: Mapping[str, Any]) -> list[Any]:
+        self._namespaces.append((names, dict(names)))
+        return [value for name, value in names.items() if not _is_bookkeeping(name, value)]
+
+    def _add_content(self, read: Callable[[], Any]) -> Any:
+        content = read()
+        self._contents.append((read, content))
+        return content
+
+    def _add(self, value: Any) -> Iterable[Any]:
+        """Watch `value` itself, and return the values that it holds."""
+        kind = type(cast("object", value))
+        if issubclass(kind, dict):
+            return self._add_content(partial(dict[Any, Any].copy, value)).values()
+        if issubclass(kind, (list, set, deque, bytearray)):
+            return self._add_content(partial(list[Any], value))
+        if issubclass(kind, tuple):
+            return value
+        if kind in (staticmethod, classmethod):
+            return [value.__func__]
+        if kind is itertools.count:
+            self._add_content(partial(repr, value))
+            return ()
+        is_cache = hasattr(kind, "cache_clear")
+        definition = value if is_cache or issubclass(kind, (type, FunctionType)) else kind
+        if not (str(definition.__module__).startswith(_OWN_MODULES) or kind is SimpleNamespace):
+            return ()
+        if is_cache:
+            self._caches.append(value)
+        members = self._add_namespace(getattr(value, "__dict__", {}))
+        if kind is FunctionType:
+            members += [value.__defaults__, value.__kwdefaults__]
+            members += self._add_content(partial(gc.get_referents, *value.__closure__)) if value.__closure__ else ()
+        return members
+
+    def clear_caches(self) -> None:
+        for cache in self._caches:
+            cache.cache_clear()
+
+    def is_unchanged(self) -> bool:
+        for names, before in self._namespaces:
+            if names != before:
+                if _changed_names(before, names):
+                    return False
+                before.update(names)
+        return all(read() == before for read, before in self._contents)
+
+
+def _loggers() -> list[logging.Logger]:
+    return [
+        logging.root,
+        *(each for each in logging.root.manager.loggerDict.values() if isinstance(each, logging.Logger)),
+    ]
+
+
+class _LoggerState:
+    def __init__(self, logger: logging.Logger) -> None:
+        self._level, self._propagate = logger.level, logger.propagate
+        self._handlers, self._filters = list(logger.handlers), list(logger.filters)
+
+    def restore(self, logger: logging.Logger) -> None:
+        # A library that the call has imported silences its logger with a `NullHandler`.
+        silencers: list[logging.Handler] = [
+            handler for handler in logger.handlers if type(handler) is logging.NullHandler
+        ]
+        logger.handlers, logger.filters, logger.propagate = self._handlers or silencers, self._filters, self._propagate
+        if logger.level != self._level:
+            logger.setLevel(self._level)

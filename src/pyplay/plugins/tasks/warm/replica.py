@@ -1,0 +1,69 @@
+"""Keep a process's copy of the run level with a worker's.
+
+Like a worker, a fork server or warm process inherits the parsed project from the zygote, and can read the log of
+variable changes. It only has to be told how far to read, and which tasks have been included since.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple, Protocol
+
+if TYPE_CHECKING:
+    import socket
+    from collections.abc import Callable, Sequence
+
+    from pyplay.config.options import RunOptions
+    from pyplay.config.settings import Settings
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.plugins.adapters.user_plugins import UserPlugins
+    from pyplay.source.vault import VaultSecrets
+    from pyplay.tasks.run_mode import RunMode
+    from pyplay.variables.codec import ValueCodec
+    from pyplay.variables.manager import VariableManager
+
+
+class Replica(Protocol):
+    """One process's copy of the run. `executor.inherited.WorkerSetup` implements and describes it."""
+
+    options: RunOptions
+    settings: Settings
+    variables: VariableManager
+    vault: VaultSecrets | None
+    plugins: UserPlugins
+    mode: RunMode
+    fork_server: socket.socket | None
+    definitions: list[bytes]
+    position: int
+
+    @property
+    def codec(self) -> ValueCodec:
+        """Encodes plays, roles and tasks as their ids."""
+        ...
+
+    def define(self, definition: bytes) -> None:
+        """Learn the tasks in the next of the controller's definitions."""
+
+    def follow(self, position: int) -> None:
+        """Read the log of variable changes up to `position`."""
+
+    def redirect_notices(self, listener: Callable[[Diagnostic], object]) -> None:
+        """Send the warnings that arise from now on to `listener`."""
+
+
+class Update(NamedTuple):
+    """A worker's `definitions` from the index `start` on, and its `position` in the log."""
+
+    start: int
+    definitions: Sequence[bytes]
+    position: int
+
+    @classmethod
+    def since(cls, start: int, worker: Replica) -> Update:
+        """Return the update for a process that has `start` definitions."""
+        return cls(start, worker.definitions[start:], worker.position)
+
+    def apply(self, replica: Replica) -> None:
+        """Bring `replica` up to date. Another worker may already have sent a part of this."""
+        for definition in self.definitions[len(replica.definitions) - self.start :]:
+            replica.define(definition)
+        replica.follow(self.position)
