@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -16,6 +16,7 @@ from pyplay.doctor import differences
 from pyplay.doctor.findings import Findings
 from pyplay.doctor.plugins import PluginCheck
 from pyplay.doctor.portable import PortableCheck
+from pyplay.doctor.progress import Progress
 from pyplay.engine.render import comma_joined, flattened
 from pyplay.engine.strategy.registry import find_strategy
 from pyplay.graph.variables import templates_in
@@ -51,17 +52,20 @@ _ROUTE_VARIABLES = {"connection": "ansible_connection", "become": "ansible_becom
 def examine(request: RunRequest, caller: Caller, *, portable: bool = False) -> Findings:
     """Return the findings about the project of `request`. Raises AuthorError if its options or settings are invalid."""
     project, _ = open_quietly(request, caller)
-    return _Examination(project).run(portable=portable)
+    with closing(Progress(project.settings)) as progress:
+        return _Examination(project, progress).run(portable=portable)
 
 
 class _Examination(Reachable):
     """One examination. It takes every condition as unknown."""
 
-    def __init__(self, project: Project) -> None:
+    def __init__(self, project: Project, progress: Progress) -> None:
         super().__init__(project.loader)
+        self._progress = progress
         self._project, self._findings = project, Findings()
         self._plugins = PluginCheck(project, self._findings)
         self._checked: set[object] = set()  # template files and mappings of variables
+        self._checked_values: dict[int, object] = {}  # by id
         self._folders: dict[str, None] = {}  # where tasks look for templates
         self._devices: set[str] = set()
         self._connections: dict[str, str] = {}  # those that variables choose, each with its first host
@@ -123,15 +127,16 @@ class _Examination(Reachable):
             self._findings.add("not_checked", "connections, since the inventory has no hosts", hint="name it with -i")
         with self._noting_errors(but=_ROUTE_CODES):
             check_plays(project, plays, variables, run=True)
-        for play in plays:
+        for number, play in enumerate(plays, 1):
             hosts = self._hosts(play)
             with self._noting_errors():
                 self._play(play, hosts, variables)
             for task, position in self.walk_play(play):
+                self._progress.show(f"checking play {number} of {len(plays)}", task.role.fqcn if task.role else "")
                 project.services.add_role_plugins()
                 self._task(play, task, certain=position.certain)
                 self._find_devices(play, task, hosts, variables)
-                if self._runs_with_our_python(task, hosts, variables.templar(None, play, task).scope):
+                if self._runs_with_our_python(play, task, hosts, variables):
                     self._module_libraries(task, certain=position.certain)
                 for name in differences.of_task(play, task, rescued=position.rescued):
                     self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
@@ -181,7 +186,10 @@ class _Examination(Reachable):
         """Check the templates in a mapping of variables. A run renders only those that it reads."""
         if id(values) not in self._checked:
             self._checked.add(id(values))
-            for text in templates_in(dict(values)):
+            # Each use of a role has a mapping of its own, with the same values.
+            new_values = [value for value in values.values() if id(value) not in self._checked_values]
+            self._checked_values.update((id(value), value) for value in new_values)
+            for text in templates_in(new_values):
                 self._plugins.template(text, text.origin, certain=False)
 
     def _task(self, play: Play, task: Task, *, certain: bool) -> None:
@@ -211,7 +219,7 @@ class _Examination(Reachable):
             if refusal := diagnose_unsupported("action", action.name, task.origin):
                 self._findings.add_diagnostic(refusal, certain=certain)
             elif action.path:
-                self._plugins.libraries(f"the action {task.action}", action.path, task.origin, certain=certain)
+                self._plugins.imports("action", f"the action {task.action}", action.path, task.origin, certain=certain)
 
     def _template_file(self, path: str, *, certain: bool) -> None:
         if path not in self._checked:
@@ -226,15 +234,17 @@ class _Examination(Reachable):
     def _other_templates(self) -> None:
         """Check the templates that no task names literally. A loop, a lookup or another template may use them."""
         for folder in map(Path, self._folders):
+            self._progress.show("checking templates", str(folder))
             for path in sorted(folder.rglob("*.j2") if folder.name == "templates" else folder.glob("*.j2")):
                 self._template_file(str(path), certain=False)
 
-    def _runs_with_our_python(self, task: Task, hosts: Sequence[str], scope: Any) -> bool:
+    def _runs_with_our_python(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> bool:
         """Whether the module of `task` runs for a device or on the implicit localhost, with pyplay's Python."""
         targets = [str(task.delegate_to)] if task.delegate_to else hosts
         is_implicit = any(name in LOCALHOST_NAMES and name not in self._project.inventory.hosts for name in targets[:3])
-        has_no_other = scope.get("ansible_python_interpreter") is MISSING
-        return (is_implicit and has_no_other) or not self._devices.isdisjoint(targets)
+        if is_implicit and variables.templar(None, play, task).scope.get("ansible_python_interpreter") is MISSING:
+            return True
+        return not self._devices.isdisjoint(targets)
 
     def _module_libraries(self, task: Task, *, certain: bool) -> None:
         roles = task.role_paths

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 import jinja2
 from jinja2 import nodes
@@ -18,6 +18,7 @@ from pyplay.content.plugin_refusals import diagnose_unsupported
 from pyplay.diagnostics.errors import AuthorError, PyplayError
 from pyplay.doctor.differences import DIFFERENCES, SET_FILTERS
 from pyplay.doctor.libraries import missing_libraries
+from pyplay.doctor.plugin_imports import Need, outside_imports
 from pyplay.report.names import has_builtin_reporter
 from pyplay.source.prefixes import short_name
 from pyplay.templating.compiler.codegen import parse_expression
@@ -25,7 +26,7 @@ from pyplay.templating.compiler.named_calls import named_calls
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Sequence
 
     from pyplay.diagnostics.model import Origin
     from pyplay.doctor.findings import Findings, Section
@@ -34,12 +35,22 @@ if TYPE_CHECKING:
 _LOOKUP_CALLS = ("lookup", "query", "q")
 
 
+class _Uses(NamedTuple):
+    """What a template uses. Each of the `calls` is a kind, a name, and whether every rendering makes that call."""
+
+    calls: Sequence[tuple[str, str, bool]]
+    depends_on_set_order: bool
+
+
 class PluginCheck:
     """Adds what it finds to `findings`. In each method, `certain` is whether every run uses the plugin."""
 
     def __init__(self, project: Project, findings: Findings) -> None:
         self._project, self._findings = project, findings
         self._missing: dict[str, list[str]] = {}  # libraries, by the file that needs them
+        self._unavailable: dict[str, dict[str, Need]] = {}  # names in `ansible.*`, likewise
+        self._files: dict[tuple[str, str], str | None] = {}  # of filters, tests and lookups
+        self._templates: dict[tuple[str, bool], _Uses] = {}
 
     def named(self, kind: str, name: object, place: Origin | str | None, *, certain: bool = True) -> None:
         """Check a connection, become, callback, cache or inventory plugin."""
@@ -57,7 +68,7 @@ class PluginCheck:
         elif file is None:
             self._not_found(kind, name, place, certain=certain)
         else:
-            self.libraries(f"the {kind} plugin {name}", file.path, place, certain=certain)
+            self.imports(kind, f"the {kind} plugin {name}", file.path, place, certain=certain)
 
     def platform(self, kind: str, name: object, place: str) -> None:
         """Check `name`, the value of `ansible_network_os`, for a device with the connection `kind`."""
@@ -72,6 +83,30 @@ class PluginCheck:
         else:
             self.named("terminal" if kind == "network_cli" else kind, name, place)
 
+    def imports(self, kind: str, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> bool:
+        """Check all that the plugin in the file `path` imports. Return whether it can be loaded."""
+        self.libraries(subject, path, place, certain=certain)
+        if path not in self._unavailable:
+            self._unavailable[path] = self._unavailable_names(kind, path)
+        for name, need in self._unavailable[path].items():
+            message = f"{subject} uses {name}, a part of ansible-core that pyplay does not provide"
+            self._findings.add(_section(certain=certain and need is Need.ALWAYS), message, place)
+        return not self._missing[path] and Need.ALWAYS not in self._unavailable[path].values()
+
+    def _unavailable_names(self, kind: str, path: str) -> dict[str, Need]:
+        from pyplay.plugins.callbacks.modules import added_names  # noqa: PLC0415  # only if there are plugins
+
+        importer = self._project.plugins.plugin_env().importer
+        added = added_names() if kind == "callback" else set[str]()
+        names: dict[str, Need] = {}
+        for module, member, need, _ in outside_imports(Path(path), self._project.collections):
+            name = f"{module}.{member}".rstrip(".")
+            if need is not Need.OPTIONAL and module.partition(".")[0] == "ansible" and name not in added:
+                with suppress(Exception):  # from the project's own `module_utils`; a run would show it
+                    if not importer.provides(module, member):
+                        names[name] = max(need, names.get(name, need))
+        return names
+
     def libraries(self, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> None:
         """Check the libraries of the file `path`, which runs with pyplay's own Python."""
         if path not in self._missing:
@@ -83,27 +118,28 @@ class PluginCheck:
 
     def template(self, text: str, place: Origin | None, *, certain: bool, bare: bool = False) -> None:
         """Check the filters, tests and lookups of a template, or of an expression if `bare` is true."""
-        jinja: Any = self._project.environment.jinja
-        try:
-            tree = parse_expression(jinja, text) if bare else jinja.parse(text)
-        except jinja2.TemplateSyntaxError as error:
-            self._findings.add(_section(certain=certain), f"a template cannot be parsed: {error.message}", place)
-            return
-        sorted_inputs = [node.node for node in tree.find_all(nodes.Filter) if node.name in ("sort", "length", "count")]
-        for node in tree.find_all(nodes.Filter):
-            if short_name(node.name) in SET_FILTERS and node not in sorted_inputs:
-                self._findings.add("difference", DIFFERENCES["set_order"], place)
-        for kind, name, is_certain in (*named_calls(tree), *_lookups(tree)):
+        uses = self._templates.get((text, bare))
+        if uses is None:
+            jinja: Any = self._project.environment.jinja
+            try:
+                tree = parse_expression(jinja, text) if bare else jinja.parse(text)
+            except jinja2.TemplateSyntaxError as error:
+                self._findings.add(_section(certain=certain), f"a template cannot be parsed: {error.message}", place)
+                return
+            uses = self._templates[text, bare] = _uses_of(tree)
+        if uses.depends_on_set_order:
+            self._findings.add("difference", DIFFERENCES["set_order"], place)
+        for kind, name, is_certain in uses.calls:
             self.function(kind, name, place, certain=certain and is_certain)
 
     def function(self, kind: str, name: str, place: Origin | None, *, certain: bool) -> None:
         """Check a filter, test or lookup."""
         environment: Any = self._project.environment
-        path = self._file_of(kind, name)
-        if path is not None:
-            self.libraries(f"the {kind} {name}", path, place, certain=certain)
-            if self._missing[path]:
-                return
+        if (kind, name) not in self._files:
+            self._files[kind, name] = self._file_of(kind, name)
+        path = self._files[kind, name]
+        if path is not None and not self.imports(kind, f"the {kind} {name}", path, place, certain=certain):
+            return
         table = environment.lookups if kind == "lookup" else getattr(environment.jinja, f"{kind}s")
         try:
             if name not in table and short_name(name) not in table:
@@ -143,9 +179,19 @@ def _is_built_in(kind: str, name: str) -> bool:
     )
 
 
-def _lookups(tree: nodes.Node) -> Iterator[tuple[str, str, bool]]:
-    is_certain = not any(tree.find_all((nodes.If, nodes.CondExpr)))
-    for call in tree.find_all(nodes.Call):
-        name = call.args[0] if call.args else None
-        if isinstance(call.node, nodes.Name) and call.node.name in _LOOKUP_CALLS and isinstance(name, nodes.Const):
-            yield "lookup", str(name.value), is_certain
+def _uses_of(tree: nodes.Node) -> _Uses:
+    found = list(tree.find_all((nodes.Filter, nodes.Test, nodes.Call, nodes.If, nodes.CondExpr)))
+    calls = list(named_calls(tree)) if found else []
+    is_certain = not any(isinstance(node, (nodes.If, nodes.CondExpr)) for node in found)
+    for node in found:
+        match node:
+            case nodes.Call(node=nodes.Name(name=function), args=[nodes.Const(value=name), *_]) if (
+                function in _LOOKUP_CALLS
+            ):
+                calls.append(("lookup", str(name), is_certain))
+            case _:
+                pass
+    filters = [node for node in found if isinstance(node, nodes.Filter)]
+    sorted_inputs = [node.node for node in filters if node.name in ("sort", "length", "count")]
+    unsorted_sets = (node for node in filters if short_name(node.name) in SET_FILTERS and node not in sorted_inputs)
+    return _Uses(list(dict.fromkeys(calls)), any(unsorted_sets))
