@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 import contestants as by
 import generate
+from large_project import ENABLED, PROJECTS, large_project
 from sshd import ROUND_TRIP, Hosts
 
 if TYPE_CHECKING:
@@ -79,6 +80,7 @@ def workloads(field: Field) -> Iterator[Workload]:
     yield from plans(field)
     yield from changes(field)
     yield from other_work(field)
+    yield from large(field)
     yield from trees(field)
     yield from accumulations(field)
     yield from controller_only(field)
@@ -177,6 +179,20 @@ def other_work(field: Field) -> Iterator[Workload]:
     yield Workload("w3@1", "W3, one copy over 100 items, 1 host", copies, files_done(field.hosts, 1, 100))
     big = field.over_ssh(DIRECTORY / "big" / "site.yml", 1, rivals="core pyinfra")
     yield Workload("w6@1", "W6, 100 MB there and back, 1 host", big, carried(field.hosts), fresh=True, big=True)
+
+
+def large(field: Field) -> Iterator[Workload]:
+    """Yield W12, beside W1 as a yardstick that needs no rival."""
+    playbook = large_project(field.directory)
+
+    def done(count: int) -> Callable[[str], bool]:
+        return lambda _: len([*field.hosts.work.glob("*/large/*/service.ini")]) == count * PROJECTS * ENABLED
+
+    one, ten = field.over_ssh(playbook, 1, rivals="core"), field.over_ssh(playbook, 10)
+    yield Workload("w12@1", "W12, a large project with plugins, 1 host", one, done(1), fresh=True)
+    yield Workload("w12@10", "W12, 10 hosts", ten, done(10), fresh=True, beside="w12@1")
+    small = field.over_ssh(DIRECTORY / "w1" / "site.yml", 1)
+    yield Workload("w12-w1@1", "W1, cold, 1 host, beside W12", small, answered(1), fresh=True, beside="w12@1")
 
 
 def trees(field: Field) -> Iterator[Workload]:

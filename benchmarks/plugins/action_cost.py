@@ -1,4 +1,4 @@
-"""Print the CPU time of a module called directly, through an unforked action plugin, and through one that forks.
+"""Print the CPU time of a module called directly, and through an action plugin that is unforked, warm or forked.
 
 python -m benchmarks.plugins.action_cost
 """
@@ -46,6 +46,7 @@ def milliseconds(root: Path, task: str, count: int) -> float:
 
 def main() -> None:
     os.environ["PYPLAY_UNFORKED_PLUGINS"] = ",".join(f"via_{name}" for name, _, _ in CASES)
+    os.environ["PYPLAY_FORKED_PLUGINS"] = ",".join(f"far_{name}" for name, _, _ in CASES)
     ctypes.CDLL(None).prctl(ADOPT_ORPHANS, 1, 0, 0, 0)
     with tempfile.TemporaryDirectory() as directory:
         root = Path(directory)
@@ -53,11 +54,11 @@ def main() -> None:
             (root / folder).mkdir()
         (root / "library/own.py").write_text(MODULE)
         for name, args, count in CASES:
-            for prefix in ("via_", "far_"):
+            for prefix in ("via_", "hot_", "far_"):
                 (root / f"action_plugins/{prefix}{name}.py").write_text(PLUGIN)
             alone, plain = (milliseconds(root, f"{prefix}{name}: {args}", count) for prefix in ("", "via_"))
-            forked = milliseconds(root, f"far_{name}: {args}", FORKED_TASKS)
-            print(f"{name}: {alone:.2f} ms alone, {plain:.2f} by a plugin ({plain / alone:.2f} x), {forked:.1f} forked")
+            warm, forked = (milliseconds(root, f"{prefix}{name}: {args}", FORKED_TASKS) for prefix in ("hot_", "far_"))
+            print(f"{name}: {alone:.2f} ms alone, {plain:.2f} unforked, {warm:.1f} warm, {forked:.1f} forked")
 
 
 if __name__ == "__main__":
