@@ -1,4 +1,8 @@
-"""Ask the user to approve what was shown."""
+"""Ask the user to approve the changes that an apply, destroy or undo has shown.
+
+Only the whole word `yes` approves, so a stray key changes nothing. Commands call `check_can_ask` before they contact
+any host. A CI job without `--auto-approve` thus fails at once, and not after all the planning.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Explain why an apply stopped on a host that no longer matches the plan: what was planned, and what was found."""
+"""Explain why an apply stopped on a host that no longer matches the plan: what was planned, and what was found.
+
+The host only answers that a call differs from the plan, and sends the state that it has found. This module turns that
+into lines such as `path /etc/motd: mode was 0644 in the plan, but is now 0600`. Digests are never shown, since a short
+secret could be guessed from one.
+"""
 
 from __future__ import annotations
 

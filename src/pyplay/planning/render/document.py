@@ -39,6 +39,7 @@ def document_of(
     `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. If `brief` is true,
     the steps that are certain to change nothing are counted but not listed.
     """
+    # Equal entries get the same number. Hosts are then grouped by their numbers, without comparing whole entries.
     numbers: dict[str, int] = {}
     entries_by_step: dict[int, tuple[int, dict[str, Any]]] = {}  # by the identity of the step
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}

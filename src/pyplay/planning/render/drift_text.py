@@ -1,6 +1,8 @@
 """Print the output of `pyplay drift` as text. The input is the data that `pyplay drift --json` prints.
 
 *Drift* is a difference between a resource's current state and the state that was last applied.
+
+A resource that could not be read is listed with `?`, so that it is not taken for one without drift.
 """
 
 from __future__ import annotations
@@ -31,7 +33,10 @@ def write_drift(document: JsonObject, output: Output) -> None:
     for host, part in document["hosts"].items():
         blocks.setdefault(tuple(_host_lines(host, part, output)), []).append(host)
     for lines, hosts in blocks.items():
-        for text, colour in ((host_names(output, hosts) + ":", "highlight"), *lines, ("", "")) if lines else ():
+        if not lines:
+            continue
+        heading = (host_names(output, hosts) + ":", "highlight")
+        for text, colour in (heading, *lines, ("", "")):
             output.line(one_line(text), colour)
     if others := document["not_in_inventory"]:
         output.line(one_line(f"In the ledger, but not in the inventory: {host_names(output, others)}"))
@@ -65,8 +70,8 @@ def _summary(document: JsonObject) -> str:
     probed = pluralize(statuses.pop("probed", 0), "host")
     counts = ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count)
     others = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items())
-    calm = "No drift on" if document["complete"] else "The check is incomplete. Looked at"
-    start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else calm
+    without_drift = "No drift on" if document["complete"] else "The check is incomplete. Looked at"
+    start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else without_drift
     summary = f"{start} {probed}: {counts or 'nothing found'}.{others and f' Not compared: {others}.'}"
     is_accepted = totals["drifted"] and document["accepted"]
     return summary + (" Accepted: the ledger now records the current state." if is_accepted else "")

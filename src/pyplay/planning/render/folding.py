@@ -2,6 +2,8 @@
 
 Entries are similar if they make the same change with the same attributes and, unless they create a file, the same diff.
 Removals are never folded. The input and the output are steps of the plan's document (see `document`).
+
+Copying 300 new files gives one entry: `+ path /srv/www/… (300 alike; -v lists them)`.
 """
 
 from __future__ import annotations

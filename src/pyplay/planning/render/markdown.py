@@ -72,7 +72,7 @@ def _blocks(lines: Sequence[str]) -> list[tuple[str, list[str]]]:
             blocks.append((line.removesuffix(":"), current := []))
         else:
             current.append(line)
-    return blocks + [("", notes)] * bool(notes)
+    return [*blocks, ("", notes)] if notes else blocks
 
 
 def _shortened(lines: Sequence[str], room: int) -> list[str]:
@@ -91,7 +91,9 @@ def _shortened(lines: Sequence[str], room: int) -> list[str]:
 
 def _rank(line: str) -> int:
     """Rank removals and failures first, then the other entries, then their details."""
-    return 2 if line.startswith(_DETAIL) else 0 if line.lstrip().startswith(("-", "+/-", "x ")) else 1
+    if line.startswith(_DETAIL):
+        return 2
+    return 0 if line.lstrip().startswith(("-", "+/-", "x ")) else 1
 
 
 def _sign_first(line: str) -> str:

@@ -2,6 +2,9 @@
 
 A `Picture` is one graph with its title and hosts. There is one per play. If the hosts of a play have different graphs,
 there is one per distinct graph.
+
+The package `graph` finds the dependencies between tasks, but knows nothing of plans. This module adds the handlers at
+their flushes and, with `--plan`, what each task will change and which resources no task manages any more.
 """
 
 from __future__ import annotations
@@ -110,8 +113,9 @@ def _variants(
         variants: dict[Hashable, tuple[HostGroup, HostPlan, list[str]]] = {}
         for host in (host for host in group.hosts if only in (None, host)):
             planned = plan.hosts.get(host or "", HostPlan()) if plan else HostPlan()
-            hosts = variants.setdefault(tuple(map(id, planned.steps)), (group, planned, []))[2]
-            hosts += [host] if host else []
+            _, _, hosts = variants.setdefault(tuple(map(id, planned.steps)), (group, planned, []))
+            if host:
+                hosts.append(host)
         yield from variants.values()
 
 

@@ -1,4 +1,9 @@
-"""Print a plan as text. The input is what `pyplay plan --json` prints (see `planning.render.document`)."""
+"""Print a plan as text. The input is what `pyplay plan --json` prints (see `planning.render.document`).
+
+Each entry has a sign, a resource and its task, as in `~ path /etc/motd  [Greet]`, with its details below. A plan is
+only useful if somebody reads it. So hosts with the same entries share a block, and without -v the steps that are
+expected to change nothing are left out or only counted.
+"""
 
 from __future__ import annotations
 
@@ -83,6 +88,7 @@ class PlanText:
 
     def _group_lines(self, group: JsonObject) -> Iterator[str]:
         steps: list[JsonObject] = group["steps"]
+        # Only the last failure can have stopped the host. It has gone on after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
         last = failures.pop() if failures and group["status"] != "planned" else None
         steps = [{**step, "verdict": "tolerated"} if at in failures else step for at, step in enumerate(steps)]

@@ -2,6 +2,9 @@
 
 Such a step is *quiet*. It is uncertain only because of an earlier task, usually a command, so that task's entry says
 once how many follow it. The input and the output are steps of the plan's document (see `document`).
+
+Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
+entries with "may change" would bury the real changes. The text has one line under the command instead.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Convert removals to the JSON that users see, without secrets. See `docs/reference/plan-format.md`."""
+"""Convert removals to the JSON that users see, without secrets. See `docs/reference/plan-format.md`.
+
+A removal comes from the ledger, and its task may be deleted. The run may thus never have read its secrets, and cannot
+mask them by value. So whatever the ledger marks as secret is left out, too.
+"""
 
 from __future__ import annotations
 

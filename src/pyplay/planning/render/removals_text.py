@@ -2,6 +2,9 @@
 
 A removal's *disposition* says whether the resource is removed, restored, forgotten by the ledger or kept, or whether
 the removal fails. A resource is *implied* if a task affected it without naming it, such as a file from an archive.
+
+The user approves from this text, so an entry also gives its reason, and for a kept resource any command that removes
+it.
 """
 
 from __future__ import annotations
