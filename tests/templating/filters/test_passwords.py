@@ -16,6 +16,7 @@ from pyplay.templating.filters.errors import FilterError
     ("Hello world!", "sha256", "saltstring", 5000, None, "$5$saltstring$5B8vYYiY.CVt1RlTTf8KbXBH3hsxY/GNooZaBBGWEc5"),
     ("\udcffa", "sha256", "./", 1, None, "$5$rounds=1000$./$rcfUqe964ABTRZXjwa3fokkG5950sKfh3108VFYTei8"),
     ("secret", "md5", "saltsalt", None, None, "$1$saltsalt$9xy1btjgzLYfb7hivXtC//"),
+    pytest.param("x" * 5000, "md5", "salt", None, None, "$1$salt$r1RlCPSuupvRcKJzwavZg0", id="very long"),
     ("€" * 70, "md5", "a", 9, None, "$1$a$GFzovOC1q5JEov8nC/w4Z/"),
     ("secret", "bcrypt", "abcdefghijklmnopqrstuu", 4, "2y", "$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW"),
     ("", "bcrypt", "abcdefghijklmnopqrstu9", 5, "2a", "$2a$05$abcdefghijklmnopqrstuu0oImNDIy4flhldV9YqunRgBAePKmw7m"),
@@ -44,7 +45,6 @@ def test_the_same_salt_gives_the_same_hash_and_no_salt_a_new_one() -> None:
     (("secret", "bcrypt", None, None, 99), "4 to 31"),
     (("secret", "bcrypt", None, None, 4, "9z"), "ident"),
     (("a\0b",), "NUL"),
-    (("a" * 4097,), "4097 bytes is too long"),
     ((["a"],), "not list"),
     (("x", "sha512", "a", None, "many"), "number"),
 ])  # fmt: skip

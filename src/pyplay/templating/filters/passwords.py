@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from functools import lru_cache
 from typing import Any
 
@@ -137,17 +138,13 @@ def hash_password(password: str, scheme: Scheme, salt: str, rounds: int | None, 
         raise FilterError("a password cannot contain a NUL character")
     if scheme.name == "bcrypt":
         return _bcrypt(data, scheme, salt, rounds or 12, ident or scheme.idents[0])
-    import passlib.exc  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]  # slow to import
-    import passlib.hash  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
+    import passlib.hash  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]  # slow to import
+    from passlib.utils import handlers  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
 
+    # The filter takes a password of any length. passlib's own setting for that is read only when it is imported.
+    vars(handlers)["MAX_PASSWORD_SIZE"] = sys.maxsize
     hasher = getattr(passlib.hash, f"{scheme.name}_crypt").using(salt=salt)
-    try:
-        return (hasher if rounds is None else hasher.using(rounds=rounds)).hash(data)
-    except passlib.exc.PasswordSizeError as error:
-        raise FilterError(
-            f"a password of {len(data)} bytes is too long",
-            help="raise the limit with the environment variable PASSLIB_MAX_PASSWORD_SIZE",
-        ) from error
+    return (hasher if rounds is None else hasher.using(rounds=rounds)).hash(data)
 
 
 def _bcrypt(data: bytes, scheme: Scheme, salt: str, rounds: int, ident: str) -> str:
