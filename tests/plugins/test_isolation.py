@@ -43,7 +43,8 @@ def act(host):
     if host.endswith("bad"):
         {deed}
     elif {per_host}:
-        assert not (hasattr(base64, "SEEN") or hasattr(Base, "SEEN") or "DIRTY" in os.environ or "many1" in sys.modules)
+        assert not (hasattr(base64, "SEEN") or hasattr(Base, "SEEN") or "DIRTY" in os.environ)
+        assert "many1" not in sys.modules or Base.__name__ == "ActionBase"  # the calls of an action share imports
 """
 PLUGINS = {
     "action": ("action import ActionBase", "probe: ", """
