@@ -78,7 +78,7 @@ def await_replies(
         served = {zone for node in fit_nodes(replies, run) for zone in node.zones}
         if (served and served.issuperset(zones)) or time.monotonic() > deadline:
             return replies
-        quiet = min(2 * quiet, server.interval)
+        quiet = min(2 * quiet, 1.5 * server.interval)
 
 
 def _describe(server: Server, quiet: float) -> Replies:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pyplay.executor.cluster.responses import BATCH_BYTES
 
-_MIN_BYTES, _FIRST_BYTES = 1 << 12, 1 << 14
+_MIN_BYTES, _FIRST_BYTES = 1 << 12, 1 << 13
 _MAX_GROWTH = 8
 _MAX_INTERVALS = 4  # between repeats
 
