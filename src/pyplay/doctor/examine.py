@@ -26,6 +26,7 @@ from pyplay.playbook.places import search_path
 from pyplay.playbook.unused_plugins import unused_plugins
 from pyplay.run.checks.connections import first_defined
 from pyplay.run.checks.static import check_plays, check_syntax
+from pyplay.run.cluster import require_libraries
 from pyplay.run.opening import open_quietly
 from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
@@ -91,6 +92,14 @@ class _Examination(Reachable):
         with self._noting_errors():
             self._plays(plays or [project.loader.empty_play(project.directory)])
         self._other_templates()
+        if project.request.executor not in (None, "", "local"):  # only on request: all else works offline
+            with self._noting_errors():
+                require_libraries()
+                from pyplay.doctor.cluster import check_cluster  # noqa: PLC0415  # needs those libraries
+
+                check_cluster(project, plays, self._findings)
+        elif project.settings.executor != "local":
+            self._findings.add("not_checked", "the cluster, since --executor was not given")
         for name, place in differences.of_project(project):
             self._findings.add("difference", differences.DIFFERENCES[name], place)
         for warning in unused_plugins({*project.directories, *(role.path for role in project.loader.roles.values())}):

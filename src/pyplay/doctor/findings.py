@@ -15,8 +15,9 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic, Origin
 
-Section = Literal["blocker", "unportable", "if_reached", "difference", "setting", "warning", "not_checked"]
+Section = Literal["cluster", "blocker", "unportable", "if_reached", "difference", "setting", "warning", "not_checked"]
 _TITLES: dict[Section, str] = {
+    "cluster": "The cluster",
     "blocker": "In the way",
     "unportable": "ansible-core would refuse",
     "if_reached": "In the way only if a run gets there",

@@ -13,6 +13,7 @@ from pyplay.cli import options as o
 
 @click.command(cls=o.Command)
 @o.option("--portable", is_flag=True, help="Also list what ansible-core would refuse, with its portable form.")
+@o.option("--executor", metavar="URL", help="Also check this cluster's broker, certificates, workers and zones.")
 @o.shared(o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
