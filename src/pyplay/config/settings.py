@@ -563,9 +563,7 @@ class Settings:
     plugin_timeout: float = own_setting(
         300.0, "Seconds that one call of a become, cache, callback or vars plugin may take, 0 for no limit."
     )
-    forked_plugins: tuple[str, ...] = own_setting(
-        (), "Action plugins that get a new process for each call, as in ansible-core; or `all`."
-    )
+    forked_plugins: tuple[str, ...] = own_setting((), "Action plugins that get a new process for each call, or `all`.")
     unforked_plugins: tuple[str, ...] = own_setting(
         (), "Action plugins that change no process-wide state, and so may run inside the worker."
     )

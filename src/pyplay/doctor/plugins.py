@@ -103,8 +103,8 @@ class PluginCheck:
             name = f"{module}.{member}".rstrip(".")
             if need is not Need.OPTIONAL and module.partition(".")[0] == "ansible" and name not in added:
                 with suppress(Exception):  # from the project's own `module_utils`; a run would show it
-                    if not importer.provides(module, member):
-                        names[name] = max(need, names.get(name, need))
+                    if lacking := importer.lacking(module, member):
+                        names[lacking] = max(need, names.get(lacking, need))
         return names
 
     def libraries(self, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> None:

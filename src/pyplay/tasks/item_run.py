@@ -21,6 +21,7 @@ from pyplay.tasks.action_runner import ActionRunner
 from pyplay.tasks.arguments import module_defaults, render_action_name, render_arguments
 from pyplay.tasks.background import background_of
 from pyplay.tasks.context import RemoteRequest
+from pyplay.tasks.deadline import DEADLINE
 from pyplay.tasks.delegate_vars import delegate_connection_vars, delegated_vars
 from pyplay.tasks.hosts.become_options import may_have_unknown_become
 from pyplay.tasks.hosts.option_sources import defined_names
@@ -298,7 +299,7 @@ class ItemRun:
         limit = await self._timeout()
         if limit is None:
             return await self.call_catching_errors()
-        deadline = asyncio.timeout(limit)
+        DEADLINE.set(deadline := asyncio.timeout(limit))
         try:
             async with deadline:
                 return await self.call_catching_errors()
@@ -309,6 +310,8 @@ class ItemRun:
             return outcome.failure(
                 f"Task failed: Timed out after {limit:g} second(s).", timedout={"period": limit}
             ), True
+        finally:
+            DEADLINE.set(None)
 
     async def _timeout(self) -> float | None:
         """Return the action's timeout in seconds, or None if it has none."""

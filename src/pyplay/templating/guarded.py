@@ -32,6 +32,10 @@ class _Unread:
     def __init__(self, container: Any, key: Any) -> None:
         self.container, self.key = container, key
 
+    def __repr__(self) -> str:
+        """Refuse, because a library that reads the container's memory, such as orjson, would write this text."""
+        raise TypeError("a library has read a member that is not rendered yet")
+
 
 class GuardedDict(LazyMap):
     """A dict whose values are read by `guard`."""
@@ -39,12 +43,20 @@ class GuardedDict(LazyMap):
     __slots__ = ("guard",)
     guard: Guard
 
+    def __new__(cls, *args: Any, **kwargs: Any) -> Any:
+        """Return a plain dict, for a plugin that calls `type(value)(…)`."""
+        return RAW_MAP(*args, **kwargs)
+
 
 class GuardedList(LazyList):
     """A list whose items are read by `guard`."""
 
     __slots__ = ("guard",)
     guard: Guard
+
+    def __new__(cls, *args: Any, **kwargs: Any) -> Any:
+        """Return a plain list, for a plugin that calls `type(value)(…)`."""
+        return RAW_LIST(*args, **kwargs)
 
 
 # Some libraries, such as jmespath, know a value's type by its name.
@@ -71,6 +83,11 @@ class Guard:
         is_lazy = not self._renders_all and isinstance(value, (dict, list))
         return self._guarded(value if is_lazy else plain(value))
 
+    @property
+    def has_passed_subclass(self) -> bool:
+        """Whether the plugin has got a container that renders on access."""
+        return bool(self._guarded_containers) and not self._renders_all
+
     def values_read(self) -> list[Any]:
         """Return all that the plugin has seen of its arguments, even if it has since removed that from them."""
         return [*map(plain, self._copied), *self._guarded_containers]
@@ -84,9 +101,11 @@ class Guard:
             return tuple(map(self._guarded, source)) if source.__class__ is tuple else source
         source = source.copy()  # the template may change the original while the result still refers to it
         if isinstance(value, dict):
-            guarded = GuardedDict(self._member, {plain(key): _Unread(source, key) for key in source})
+            guarded = RAW_MAP.__new__(GuardedDict)
+            LazyMap.__init__(guarded, self._member, {plain(key): _Unread(source, key) for key in source})
         else:
-            guarded = GuardedList(self._member, [_Unread(source, index) for index in range(len(source))])
+            guarded = RAW_LIST.__new__(GuardedList)
+            LazyList.__init__(guarded, self._member, [_Unread(source, index) for index in range(len(source))])
         guarded.guard = self
         self._guarded_containers.append(guarded)
         return guarded

@@ -210,3 +210,32 @@ def test_plugins_get_the_constants_and_private_names_that_projects_use(play, pyp
         assert "ansible.builtin.include_role" in constants._ACTION_ALL_INCLUDES
         assert list(task_vars["hostvars"]._inventory.hosts) == ["a"]
     """, "- probe:")  # fmt: skip
+
+
+def test_a_changed_module_that_was_imported_late_is_loaded_again_in_the_same_process(play, pyplay) -> None:
+    pyplay.write({f"{PLUGINS}/plugin_utils/late.py": "CALLS = []"})
+    play("""
+        from ansible_collections.acme.shop.plugins.plugin_utils import late
+        late.CALLS.append(1)
+        return {"pid": os.getpid(), "failed": len(late.CALLS) > 1}
+    """, """
+        - {probe: , loop: [1, 2, 3], register: calls}
+        - assert: {that: "calls.results | map(attribute='pid') | unique | length == 1"}
+    """)  # fmt: skip
+
+
+@pytest.mark.parametrize("unforked", ["", "probe"])
+def test_a_change_to_task_vars_lasts_until_the_end_of_the_loop(play, unforked) -> None:
+    play("task_vars['seen'].append(args['n']); return {'seen': task_vars['seen']}", """
+        - set_fact: {seen: []}
+        - {probe: {n: "{{ item }}"}, loop: [1, 2, 3], register: looped}
+        - {probe: {n: 4}, register: after}
+        - assert: {that: "looped.results[-1].seen == [1, 2, 3] and after.seen == [4]"}
+    """, PYPLAY_UNFORKED_PLUGINS=unforked)  # fmt: skip
+
+
+def test_a_variable_can_give_a_plugin_the_invocation_of_its_modules(play) -> None:
+    play(
+        "assert 'invocation' in self._execute_module('ping', {})",
+        "- {probe: , vars: {ansible_inject_invocation: true}}",
+    )

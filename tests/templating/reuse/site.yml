@@ -66,6 +66,7 @@
           - words | dumped == (words | to_json) * 2
           - words | lists == ['left,a', ['a', 'left'], ['left', 'a', 'left', 'a'], ['a']]
           - words | same(same_words) and row | same(same_row)
+          - words | rebuilt == words and row | rebuilt == row
           - words == same_words and row == same_row
           - "'b' | variables_of == ['right', true, false, true, true]"
 

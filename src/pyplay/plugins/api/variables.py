@@ -153,6 +153,17 @@ class TaskVars(_Variables):
         """The scope that the variables come from."""
         return self.pyplay_view.templar.scope
 
+    def changed_containers(self) -> dict[str, Any]:
+        """Return the lists and dicts that the plugin has changed, except for those of a single loop item."""
+        scope, templar = self.scope, self.pyplay_view.templar
+        return {
+            name: value
+            for name, value in self.touched().items()
+            if type(value) in (dict, list)
+            and scope.is_constant(name)
+            and value != decrypted_copy(scope.get(name), templar)
+        }
+
     def _names(self) -> Iterable[str]:
         return (*self.scope.names(), *filter(self._is_defined, ("ansible_connection", "ansible_host", "vars")))
 

@@ -77,6 +77,14 @@ class Importer:
         for name in self._library_names:
             on_library(name)
 
+    def forget(self, name: str) -> None:
+        """Have the next import of the module `name` run its file again."""
+        parent, _, last = name.rpartition(".")
+        module = self._modules.pop(name)
+        sys.modules.pop(name, None)  # it is there if a library has imported it
+        if getattr(self._modules.get(parent), last, None) is module:
+            delattr(self._modules[parent], last)
+
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
         return self.load_code(compile_file(path), name, package)
@@ -132,13 +140,14 @@ class Importer:
         with self._lock:
             return self.module(full)
 
-    def provides(self, name: str, member: str) -> bool:
-        """Whether plugins can import the module `name`, and its `member` unless that is ""."""
+    def lacking(self, name: str, member: str) -> str:
+        """Return the name in `ansible.*` that keeps plugins from importing `name` and its `member`, or ""."""
         try:
             module = self._import(name, fromlist=[member or "*"])
         except ModuleNotFoundError as error:
-            return not str(error.name).startswith("ansible.")  # a missing library is another matter
-        return not member or hasattr(module, member)
+            missing = str(error.name)  # this may be a package of `name`, or what the project's own module imports
+            return (name if name.startswith(missing) else missing) if missing.startswith("ansible.") else ""
+        return f"{name}.{member}" if member and not hasattr(module, member) else ""
 
     def module(self, name: str) -> ModuleType:
         """Import the module `name`, which is in `ansible` or `ansible_collections`. Raises ImportError."""
@@ -200,7 +209,7 @@ class Importer:
             return
         package = name.rpartition(".")[0]
         siblings = {*_shims_below(package), *(other for other in self._extended if other.startswith(f"{package}."))}
-        available = ", ".join(sorted(siblings))
+        available = ", ".join(sorted(each for each in siblings if each.count(".") == name.count(".")))
         message = f"the module {name} is not available to plugins in pyplay"
         raise ModuleNotFoundError(f"{message}; available: {available}" if available else message, name=name)
 

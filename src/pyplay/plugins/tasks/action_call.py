@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
+
+from jinja2 import TemplateError
 
 from pyplay.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
@@ -68,6 +71,7 @@ class PluginCall:
         loader = ActionLoader(templar, self._run.vault, host)
         self._check_class(loaded)
         variables = TaskVars.of(templar, host.check_known)
+        variables.update(action.changed_variables)
         task = TaskView(action, templar, loader, self._manager(host))
         if access := self._run.variables.store.play_value(ara.PLAY_VALUE):
             vars(task.play).update(_uuid=access.play_uuid, _ara_client=ara.connect(access))
@@ -95,6 +99,9 @@ class PluginCall:
             raise
         finally:
             plugin.cleanup()
+        if action.task.loop is not None and ((changed := variables.changed_containers()) or action.changed_variables):
+            with suppress(TemplateError):  # it has put objects of its own there
+                host.keep_changed_variables(changed)
         if result is not None and not is_map(result):
             raise TypeError(f"run() must return a dict, not {type(result).__name__}")
         return _sanitize(result or {})

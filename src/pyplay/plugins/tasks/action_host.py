@@ -22,6 +22,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.api.variables import touched_variables, with_plugin_variables
 from pyplay.plugins.isolation.threads import Interrupted
+from pyplay.plugins.tasks.action_inputs import CHANGED_VARIABLES
 from pyplay.plugins.tasks.action_values import as_data, texts_in, unknown_of
 from pyplay.plugins.tasks.host_files import private_file
 from pyplay.plugins.tasks.module_program import module_program
@@ -30,6 +31,7 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.background import Background
+from pyplay.templating.marks import TASK_STATE
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
 if TYPE_CHECKING:
@@ -146,7 +148,7 @@ class TaskHost:
         self._remote.adjust(task.merged_environment(), check_mode=bool(task.check_mode), background=job)
         result = outcome.add_standard_keys(self._wait(run))
         # Remove it here, because a plugin may nest this result where it would not be removed later.
-        if not self._call.settings.inject_invocation:
+        if not self._remote.request.keeps_invocation:
             result.pop("invocation", None)
         if result.get("skipped") and traits_of(name).contacts_host and self._device is None:
             self.stop_plan(f"it calls {name}, which does not support check mode")
@@ -234,6 +236,11 @@ class TaskHost:
     def set_variables(self, layer: str, variables: Variables) -> None:
         """Set variables of the host. `layer` is the kind of variables, such as `set_facts`."""
         self._call.store.setdefault(layer, {}).setdefault(self._call.host, {}).update(as_data(variables))
+
+    def keep_changed_variables(self, variables: Variables) -> None:
+        """Keep the plugin's changes to `task_vars` for the loop's next item, which `update_fact` relies on."""
+        if (state := TASK_STATE.get()) is not None:
+            state[CHANGED_VARIABLES] = as_data(variables)
 
     def keep_secret(self, value: Any) -> None:
         """Mask the texts in `value` in all output."""

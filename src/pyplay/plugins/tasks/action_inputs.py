@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.marks import TASK_STATE
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -19,6 +20,9 @@ if TYPE_CHECKING:
     from pyplay.plugins.network.device import Device
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest
+
+CHANGED_VARIABLES = "changed task_vars"
+"""The key in `TASK_STATE` of the variables that the plugin has changed in the earlier items of a loop."""
 
 _ROUTE_OPTIONS = (
     "port", "password", "private_key_file", "ssh_args", "ssh_common_args", "ssh_extra_args", "ssh_executable",
@@ -35,6 +39,7 @@ class ActionInputs:
     host: str
     delegate: str | None
     args: dict[str, Any]
+    changed_variables: dict[str, Any]
     background: Background | None
     context: PlayContext
     connection_options: dict[str, Any]
@@ -67,6 +72,7 @@ def action_inputs(
         host=call.host,
         delegate=call.delegate,
         args=as_data(call.args),
+        changed_variables=(TASK_STATE.get() or {}).get(CHANGED_VARIABLES, {}),
         background=request.background,
         context=context,
         connection_options=options,

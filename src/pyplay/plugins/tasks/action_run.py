@@ -54,13 +54,12 @@ class ActionRun:
         is_forked = not names.isdisjoint(call.settings.forked_plugins) or "all" in call.settings.forked_plugins
         action = action_inputs(call, self._request, *await self._route(), self._device, needs_new_process=is_forked)
         try:
-            if pool is None or not names.isdisjoint(call.settings.unforked_plugins):
+            if pool is None or not (is_forked or names.isdisjoint(call.settings.unforked_plugins)):
                 importer = self._device.importer() if self._device and pool is None else None
                 plugin = PluginCall(self._code.file, action, call.templar, worker, host)
                 result = await threads.run(partial(plugin.result, partial(self._code.fresh, importer)), printed)
             else:
-                has_time_limit = call.task.timeout or call.settings.task_timeout  # time in a queue would count
-                async with pool().process(may_queue=not (has_time_limit or is_forked)) as process:
+                async with pool().process() as process:
                     result = await threads.run(partial(process.call, action, call.templar, host, printed))
         except ThreadError as error:
             raise host.ending or self._failure(error.raised) from None

@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     ShortNameFinder = Callable[[str], Function | None]
 
 _PASS_ARG = "jinja_pass_arg"  # noqa: S105  # the attribute set by Jinja's pass_context and related decorators
+_SUBCLASS_HINT = "if the plugin takes no subclass of dict or list, set `compat = 2.18`"
 _JINJA_LAZY = frozenset({"default", "d", "defined", "undefined"})  # Jinja built-ins that handle undefined values
 _SHALLOW_FILTERS = ("count", "length")
 _SHALLOW_FUNCTIONS = frozenset({
@@ -119,8 +120,8 @@ The result of any other filter is secret if an argument is, because it may revea
 class CallFailedError(jinja2.TemplateRuntimeError):
     """A filter or test raised `cause`, which is not one of pyplay's own errors."""
 
-    def __init__(self, kind: str, name: str, cause: Exception) -> None:
-        self.help = str(getattr(cause, "help", "") or "")
+    def __init__(self, kind: str, name: str, cause: Exception, hint: str = "") -> None:
+        self.help = str(getattr(cause, "help", "") or hint)
         detail = str(cause) or type(cause).__name__
         super().__init__(f"{kind} '{name}': {detail}")
         self.__cause__ = cause
@@ -152,8 +153,7 @@ def wrap_function(
     is_plugin = not is_builtin_function(function)
     run = functools.partial(call_plugin, _compute, function) if is_plugin else function
 
-    def call_guarded(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        guard = Guard(renders_all=renders_all)
+    def call_guarded(guard: Guard, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         result = run(
             *[guard.prepare(_require_defined(arg)) for arg in args],
             **{key: guard.prepare(_require_defined(arg)) for key, arg in kwargs.items()},
@@ -167,14 +167,15 @@ def wrap_function(
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
+        guard = Guard(renders_all=renders_all) if is_plugin else None
         try:
             if lazy:
                 # `default` must not hide a vault value that could not be decrypted.
                 if args and type(args[0]) is Undecryptable and not is_marked_lazy:
                     args[0].fail()
                 return args[0] if args and is_failed(args[0]) else identified(run(*args, **kwargs))
-            if is_plugin:
-                return identified(call_guarded(args, kwargs))
+            if guard is not None:
+                return identified(call_guarded(guard, args, kwargs))
             result = run(
                 *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
                 **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
@@ -189,7 +190,8 @@ def wrap_function(
         except (PyplayError, jinja2.UndefinedError, CallFailedError):
             raise
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
-            return tolerate(CallFailedError(kind, name, error))
+            hint = _SUBCLASS_HINT if guard and guard.has_passed_subclass else ""
+            return tolerate(CallFailedError(kind, name, error, hint))
 
     mark = getattr(function, _PASS_ARG, None)
     if mark is not None:

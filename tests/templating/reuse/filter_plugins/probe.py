@@ -24,6 +24,7 @@ class FilterModule:
             "wanted": lambda table: {name: row for name, row in table.items() if row["wanted"]},
             "dumped": lambda value: json.dumps(copy.deepcopy(value)) + json.dumps(value),
             "lists": lambda items: [",".join(items), sorted(items), items + items, [*itertools.chain(items[1:])]],
+            "rebuilt": lambda value: type(value)(value),
             "same": lambda left, right: left == right,
             "variables_of": variables_of,
         }

@@ -9,7 +9,7 @@ import socket
 import time
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.plugins.isolation.channel import Channel, PluginPickler
 from pyplay.plugins.isolation.forking import Child, unwrap_outcome
@@ -88,7 +88,7 @@ def _reap(connection: Channel) -> int:
 
 
 class ProcessHandle:
-    """One warm process, which starts with its first call. `on_cpu` is told the CPU seconds that it uses.
+    """One warm process. `on_cpu` is told the CPU seconds that it uses.
 
     Attributes:
         is_reusable: Whether its last call has ended and left nothing behind.
@@ -100,17 +100,22 @@ class ProcessHandle:
         self._host: TaskHost | None = None
         self._definitions_sent, self._secrets_sent = len(worker.definitions), 0
         self._layers_sent: dict[tuple[int, int], Mapping[str, Any]] = {}  # kept, so that their ids stay unique
-        self._is_killed = self.is_reusable = False
+        self.is_reusable = False
+
+    def is_running(self) -> bool:
+        """Whether it has been started, and is still there. The system may kill an idle process."""
+        return self._child is not None and self._child.is_connected()
+
+    def start(self) -> None:
+        """Start the process, and wait until it is ready. Raises ChildEndedError or OSError."""
+        self._secrets_sent, self._layers_sent, self.is_reusable = 0, {}, False
+        self._child = self._server.start()
+        self._child.outcome(self)
 
     def call(self, action: ActionInputs, templar: Templar, host: TaskHost, printed: io.StringIO) -> dict[str, Any]:
         """Run the plugin, and return its result. Raises its error, ChildEndedError or OSError."""
         self._host, self.is_reusable = host, False
-        if self._child is None or not self._child.is_connected():  # the system may kill an idle process
-            self._secrets_sent, self._layers_sent = 0, {}
-            self._child = self._server.start()
-        child, codec = self._child, self._worker.codec
-        if self._is_killed:  # while it was starting
-            raise child.ended()
+        child, codec = cast("Child", self._child), self._worker.codec
         try:
             update = Update.since(self._definitions_sent, self._worker)
             self._definitions_sent += len(update.definitions)
@@ -130,7 +135,6 @@ class ProcessHandle:
 
     def kill(self) -> None:
         """End the running call, and the programs that it has started. Any thread may call this."""
-        self._is_killed = True
         if self._child is not None:
             self._child.kill()
 

@@ -41,6 +41,7 @@ class HostProxy:
         self.take_notices: Callable[[], list[Diagnostic]] = list
 
     command = _forwarded("command")
+    keep_changed_variables = _forwarded("keep_changed_variables")
     keep_secret = _forwarded("keep_secret")
     make_copy = _forwarded("make_copy")
     make_directory = _forwarded("make_directory")

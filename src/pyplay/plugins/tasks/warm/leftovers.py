@@ -1,7 +1,7 @@
 """Find out whether a call of an action plugin has left anything in its process that the next call could notice.
 
 Finding too much only costs a new process, so little is repaired. The exceptions are what many plugins change in
-every call: the directory, the umask, log handlers and `functools` caches.
+every call: the directory, the umask, log handlers, `functools` caches, and a collection's modules that it imports late.
 
 Code is watched in three degrees:
 
@@ -33,11 +33,12 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.startup.portable import possible_descriptors
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 
     from pyplay.plugins.loading.importer import Importer
 
-_OWN_MODULES = ("ansible.", "ansible_collections.", "pyplay.plugins.api.ansible.")
+_COLLECTIONS = "ansible_collections."
+_OWN_MODULES = ("ansible.", _COLLECTIONS, "pyplay.plugins.api.ansible.")
 _PATCHED_BY_LIBRARIES = ("builtins", "socket", "ssl")  # by those that add a proxy or a trust store, for example
 _DIRECTORY = getattr(os, "O_PATH", os.O_RDONLY)
 _LIMITS = [getattr(resource, name) for name in dir(resource) if name.startswith("RLIMIT_")]
@@ -51,9 +52,10 @@ class Leftovers:
 
     def __init__(self, importer: Importer) -> None:
         self._own: list[_ModuleState] = []
+        self._importer, self._libraries = importer, _Libraries()
         seen: dict[int, object] = {}
-        self._libraries = _Libraries()
         importer.watch(lambda module: self._own.append(_ModuleState(module, seen)), self._libraries.add)
+        self._inherited_count = len(self._own)
         self._first_size = 0
         self._idle_group, self._directory, self._umask = os.getpgrp(), os.open(".", _DIRECTORY), os.umask(0o077)
         os.umask(self._umask)  # it can only be read by changing it
@@ -85,6 +87,11 @@ class Leftovers:
             (self._loggers.get(logger) or _LoggerState(logging.Logger(""))).restore(logger)  # noqa: LOG001  # a blank one
         for module in self._own:
             module.clear_caches()
+        # Of the modules that calls have imported, only later ones can refer to a changed one. All those load again.
+        late = [each for each in self._own[self._inherited_count :] if each.name.startswith(_COLLECTIONS)]
+        for module in itertools.dropwhile(_ModuleState.is_unchanged, late):
+            self._importer.forget(module.name)
+            self._own.remove(module)
 
     def _find(self) -> Iterator[str]:
         yield from (f"a change of {part}" for part, now in _process_state().items() if now != self._process[part])
@@ -93,7 +100,7 @@ class Leftovers:
         if _has_running_programs():
             yield "a running program"
         yield from (f"a change in {module.name}" for module in self._own if not module.is_unchanged())
-        yield from (f"a change in {name}" for name in self._libraries.patched_modules())
+        yield from (f"a change in {name}" for name in self._libraries.patched_modules(self._modules))
         if any(sys.modules.get(name, module) is not module for name, module in self._modules.items()):
             yield "a change in sys.modules"
         size = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
@@ -148,11 +155,15 @@ class _Libraries:
                 for owner in module, *(cls for cls in classes if cls.__module__ == name != "builtins"):
                     self._namespaces.append((name, vars(owner), dict(vars(owner))))
 
-    def patched_modules(self) -> Iterator[str]:
+    def patched_modules(self, earlier_modules: Container[str]) -> Iterator[str]:
+        """Yield the names of the patched modules. `earlier_modules` are those that were imported before the call."""
         for module, names, before in [each for each in self._namespaces if each[1] != each[2]]:
             # A class may cache data in a new attribute, and a module with `__getattr__` loads its members late.
             may_grow = "__module__" in names or "__getattr__" in names
             for name in _changed_names(before, names):
+                author = str(getattr(names.get(name), "__module__", module))
+                if author != module and author in sys.modules and author not in earlier_modules:
+                    continue  # part of importing that library, as when typing_extensions mends typing
                 is_new_method = "__module__" in names and isinstance(names.get(name), FunctionType)
                 if callable(before.get(name)) or is_new_method or (name not in before and not may_grow):
                     yield module
@@ -163,7 +174,9 @@ def _changed_names(before: dict[str, Any], now: Mapping[str, Any]) -> list[str]:
     """Return the changed names of a namespace, except for what Python itself adds, such as imported submodules."""
     changed = (name for name in before.keys() | now.keys() if before.get(name, _ABSENT) is not now.get(name, _ABSENT))
     return [
-        name for name in changed if not (_is_bookkeeping(name, now.get(name)) or isinstance(now.get(name), ModuleType))
+        name
+        for name in changed
+        if not (_is_bookkeeping(name, now.get(name)) or isinstance(now.get(name, before.get(name)), ModuleType))
     ]
 
 

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.plugins.tasks.warm.busy_clock import BusyClock
 from pyplay.plugins.tasks.warm.client import ForkServer, ProcessHandle
+from pyplay.tasks.deadline import uncounted
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator
@@ -29,6 +30,7 @@ _REVIEW_SECONDS = 0.2
 _BUSY_SHARE = 0.4  # of the time
 _MAX_GROWTH = 4  # the factor by which a pool grows in one review
 _STALL_SECONDS = 2  # if no call ends in this time, one may be in an endless loop
+_IMPORT_SECONDS = 5  # an import that takes longer may hang, so the task's timeout applies again
 _IDLE_SECONDS = 60  # after this time without a call, the processes end
 _FILES_PER_PROCESS = 12  # it takes up to six descriptors; half of the limit is left for connections
 
@@ -38,6 +40,7 @@ class Pool:
 
     def __init__(self, file: PluginFile, worker: Replica, threads: PluginThreads) -> None:
         self._worker, self._loop, self._clock = worker, asyncio.get_running_loop(), BusyClock()
+        self._threads = threads
         self._server = self._loop.create_task(threads.run(partial(ForkServer, file, worker)))
         self._max_size = max(os.sysconf("SC_OPEN_MAX") // _FILES_PER_PROCESS, 4)
         self._size, self._running = 1, 0
@@ -48,19 +51,22 @@ class Pool:
         self._expiry: asyncio.TimerHandle | None = None
 
     @asynccontextmanager
-    async def process(self, *, may_queue: bool) -> AsyncGenerator[ProcessHandle]:
+    async def process(self) -> AsyncGenerator[ProcessHandle]:
         """Yield a process for one call. Cancelling the block kills the process."""
-        server = await asyncio.shield(self._server)
-        if not may_queue:
-            self._resize(self._running + len(self._queue) + 1)
+        with uncounted(at_most=_IMPORT_SECONDS):
+            server = await asyncio.shield(self._server)
         turn = self._loop.create_future()
         self._queue.append(turn)
         self._admit()
         try:
-            await turn
+            with uncounted():
+                await turn
             process = self._idle.pop() if self._idle else ProcessHandle(server, self._worker, self._add_cpu)
             is_cancelled = False
             try:
+                if not process.is_running():
+                    with uncounted():
+                        await self._threads.run(process.start)
                 yield process
             except asyncio.CancelledError:
                 is_cancelled = True
@@ -95,11 +101,9 @@ class Pool:
             factor = _BUSY_SHARE / max(share, _BUSY_SHARE / _MAX_GROWTH)
             if now - self._last_start > _STALL_SECONDS:
                 factor = max(factor, 2)
-            self._resize(min(math.ceil(self._size * factor), self._running + len(self._queue)))
+            wanted = min(math.ceil(self._size * factor), self._running + len(self._queue), self._max_size)
+            self._size = max(self._size, wanted)
             self._admit()
-
-    def _resize(self, size: int) -> None:
-        self._size = max(self._size, min(size, self._max_size))
 
     def _cpu(self) -> float:
         return self._clock.seconds() + self._plugin_cpu

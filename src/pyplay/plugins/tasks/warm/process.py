@@ -71,6 +71,7 @@ class WarmProcess:
         parent.start_thread()
         self._is_busy.set()
         leftovers = Leftovers(self._plugin_env.importer)
+        parent.answer((None, None))  # ready
         while True:
             update, secrets, task = parent.next_request()
             self._is_busy.set()
