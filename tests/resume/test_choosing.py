@@ -34,7 +34,34 @@ def test_resuming_twice_does_not_take_an_older_run(site):
     site.stop(play(gate()), words=("-l", "a"))
     site.stop(play(gate()), broken="b", words=("-l", "b"))
     site.resume()
+    (old,) = listed(site)
+    refusal = site.refusal()
+    assert "has finished successfully, and resume does not take an older run" in refusal
+    assert f"pyplay resume {old['id']}" in refusal
+
+
+@pytest.mark.parametrize("words", [("resume",), ("-i", "hosts", "site.yml")])
+def test_resume_says_that_the_run_has_been_finished(site, words):
+    site.stop(play(gate()))
+    assert site.pyplay(*words).code == 0
+    assert "has finished successfully, and there is no stopped run" in site.refusal()
+
+
+def test_the_success_of_another_playbook_does_not_finish_a_run(site):
+    site.stop(play(gate()))
+    site.resume("--discard")
+    site.write(play({"debug": {}}), name="other.yml")
+    assert site.pyplay("-i", "hosts", "other.yml").code == 0
     assert "has no checkpoint" in site.refusal()
+
+
+def test_the_run_before_a_mistyped_playbook_is_offered(site):
+    site.stop(play(gate()))
+    (old,) = listed(site)
+    assert site.pyplay("-i", "hosts", "stie.yml").code == 1
+    refusal = site.refusal()
+    assert "ended with an error" in refusal
+    assert f"pyplay resume {old['id']}" in refusal
 
 
 def test_check_shows_the_places_and_touches_nothing(site):

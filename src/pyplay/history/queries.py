@@ -291,12 +291,16 @@ def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
 
 @dataclass(frozen=True, slots=True)
 class UnfinishedRun:
-    """A run of playbooks, or an apply, that has not succeeded."""
+    """A run of playbooks, or an apply, that has not succeeded.
+
+    `later_success` is the id of the newest run of the same playbooks that has succeeded since, such as its resume.
+    """
 
     id: str
     kind: str
     outcome: str
     command: str
+    later_success: str | None
 
 
 def last_unfinished(directory: str) -> UnfinishedRun | None:
@@ -304,11 +308,18 @@ def last_unfinished(directory: str) -> UnfinishedRun | None:
 
     Check mode does not count. Nor does a `resume` that an error kept from beginning, since its checkpoint is untouched.
     """
-    query = (
-        "SELECT id, kind, outcome, command FROM runs WHERE directory = ? AND kind IN ('run', 'resume', 'apply') "
-        "AND NOT check_mode AND outcome NOT IN ('ok', 'declined') AND (kind, outcome) != ('resume', 'error') "
-        "AND is_own ORDER BY id DESC"
-    )
+    query = """
+        WITH here AS (
+            SELECT id, kind, outcome, command, playbooks FROM runs
+            WHERE directory = ? AND kind IN ('run', 'resume', 'apply') AND NOT check_mode AND is_own
+        ), stopped AS (
+            SELECT * FROM here WHERE outcome NOT IN ('ok', 'declined') AND (kind, outcome) != ('resume', 'error')
+            ORDER BY id DESC LIMIT 1
+        )
+        SELECT id, kind, outcome, command,
+            (SELECT max(id) FROM here WHERE id > stopped.id AND playbooks = stopped.playbooks AND outcome = 'ok')
+        FROM stopped
+    """
     try:
         with reading(state_directory(os.environ)) as database:
             row = database.execute(query, (one_line(directory),)).fetchone()

@@ -43,6 +43,12 @@ def find(run: str | None) -> Path:
     if last is None:
         problem = "no stopped run of this directory" if is_last else f"no stopped run '{run}'"
         raise AuthorError.of("no-checkpoint", f"there is {problem} to resume", help="\n".join([_KEPT, *hints]))
+    if found:
+        hints.insert(0, f"an older run of this directory is unfinished: pyplay resume {found[0].partition('.')[0]}")
+    if last.later_success and last.outcome != "running":
+        problem = "resume does not take an older run by itself" if found else "there is no stopped run to resume"
+        message = f"run {last.later_success} has finished successfully, and {problem}"
+        raise AuthorError.of("no-checkpoint", message, help="\n".join(hints))
     reason, hint = _why_not(last)
     message = f"there is no stopped run to resume: the last one here, {last.id} ({last.command}), {reason}"
     raise AuthorError.of("no-checkpoint", message, help="\n".join([hint, *hints]))
@@ -56,6 +62,8 @@ def _why_not(run: UnfinishedRun) -> tuple[str, str]:
         return "is an apply", "make a new plan"
     if run.outcome == "killed":
         return "was killed, and has no checkpoint", RUN_AGAIN
+    if run.outcome == "error":
+        return "ended with an error, and has no checkpoint", "correct the error, and run the playbook again"
     return "has no checkpoint", _KEPT
 
 
