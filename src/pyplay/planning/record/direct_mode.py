@@ -207,10 +207,18 @@ class DirectAccess:
         return may_use(ledger.document(MACHINE, claim.machine).body, seen, key, claim)
 
     async def act(self, action: JsonObject, ledger: Ledger) -> str:
-        """Run a recorded action, and return its error message, or "". Its strings are not rendered again."""
-        target = action["delegate"] or (action[OWNER][1].machine if OWNER in action else self._machine)
+        """Run a task that a lifecycle rule attaches to a removal, and return its error message, or "".
+
+        The playbook may no longer have that task, so `action` is what `triggers` has rendered for the ledger. Its
+        strings are not rendered again. It may run on another machine than the removal, which is then identified too:
+
+        - on its "delegate", whose name led to the place in "dialled" when it was recorded;
+        - on the machine that has reported the resource, whose key and claim are under `OWNER`.
+        """
+        owner: tuple[Key, Claim] | None = action.get(OWNER)
+        target = action["delegate"] or (owner[1].machine if owner else self._machine)
         try:
-            if OWNER in action and not await self._is_same_owner(action[OWNER][0], action[OWNER][1], ledger):
+            if owner and not await self._is_same_owner(*owner, ledger):
                 return f"the action '{action['name']}' was not run: {target} may now be another machine"
             if "dialled" in action and not await self._is_same_delegate(action, ledger):
                 return f"the action '{action['name']}' was not run: its delegate may now be another machine"

@@ -72,6 +72,10 @@ def contacts_host(task: Task) -> bool:
     return traits.contacts_host and not traits.statement
 
 
+def _is_built_in(action: str) -> bool:
+    return bool(traits_of(action).name)
+
+
 def uses_result(task: Task) -> bool:
     """Whether anything reads the result of `task`, beyond `changed` and `failed`."""
     return any(_result_readers(task))
@@ -95,6 +99,8 @@ class ItemRecorder:
 
     Attributes:
         calls: The calls that have been recorded.
+        claimant: Knows the item's key, machine and route, under which the ledger records its resources.
+        detached: Whether the item leaves a job running, with `poll: 0`.
         job: Validates the resources of the async job that the last call started.
         only_shown: Whether the step is for a plan that will not be saved or applied, and so never reaches the ledger.
         rules: The evaluated lifecycle rules. Like `tainted` and `replacement`, they become a field of the step.
@@ -108,7 +114,8 @@ class ItemRecorder:
         self.claimant = claimant or Claimant(item)
         self.calls: list[Call] = []
         self.job: Check | None = None
-        self.is_check_mode = self.detached = self.only_shown = self.tainted = self._cut_off = False
+        self.is_check_mode = self.detached = self.only_shown = self.tainted = False
+        self._cut_off = False  # the last call got no answer, so it may or may not have changed the host
         self.rules: dict[str, Any] = {}
         self.replacement: Replacement | None = None
         self.steps_before: tuple[Step, ...] = ()
@@ -122,13 +129,17 @@ class ItemRecorder:
         return ItemParts(action_options=self.note_options, around_call=(self._call,))
 
     def following_ids(self, parts: ItemParts) -> ItemParts:
-        """Return `parts`, changed so that a call keeps the cloud resources that the ledger records for the item."""
-        if self.ledger_view is None or traits_of(self.item.task.resolved_action).name:
+        """Return `parts`, changed so that a call keeps the cloud resources that the ledger records for the item.
+
+        A cloud chooses the id of what it creates, so the arguments alone may not say which resource the item has made.
+        The recorded ids are therefore sent along as `CANDIDATES`.
+        """
+        if self.ledger_view is None or _is_built_in(self.item.task.resolved_action):
             return parts
         return replace(parts, around_call=(self._add_recorded_ids, *parts.around_call))
 
     async def _add_recorded_ids(self, proceed: SendCall, call: RemoteCall) -> Result:
-        declaration = None if traits_of(call.name).name else call.remote.declaration(call.name)
+        declaration = None if _is_built_in(call.name) else call.remote.declaration(call.name)
         if self.ledger_view and not self.is_check_mode and declaration and declaration.tracks_ids(call.args):
             candidates = self.ledger_view.ids.candidates(declaration, call.args, self.item, self.claimant.key())
             call = call._replace(args={**call.args, CANDIDATES: candidates})
@@ -234,6 +245,7 @@ class ItemRecorder:
         except AuthorError:
             return str.__str__(target)
         kind = short_name(str(kind or context.options.connection or context.settings.transport))
+        # A network device runs no Python, so an ordinary module runs on the controller instead.
         stays_here = kind in DEVICE_KINDS and traits_of(task.resolved_action).name not in DEVICE_ACTIONS
         return CONTROLLER if kind == "local" or stays_here else str.__str__(target)
 
@@ -336,8 +348,9 @@ class ItemRecorder:
             return call
         if ledger_view.records and finding.machine:
             call = replace(call, binding=finding.machine["binding"])
-        declared = (*call.secret, *finding.secret_options) if traits_of(task.resolved_action).name else None
+        declared = (*call.secret, *finding.secret_options) if _is_built_in(task.resolved_action) else None
         if declared is None and self._environment:
+            # A third-party module may find its server or credentials there, and a removal must repeat the call.
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
         secrets = item.base.environment.secrets
         secrecy = Secrecy(task.args, secrets, private=item.outcome.private, shows_diff=task.diff is not False)
@@ -444,7 +457,7 @@ async def check_unprotected(
     task, (connection, _) = request.task, await call.remote.route()
     machine = machine_behind(connection, request.target)
     # A built-in module changes only resources on `machine` itself. If none of those is protected, the call is safe.
-    if traits_of(task.resolved_action).name and not await protections(machine):
+    if _is_built_in(task.resolved_action) and not await protections(machine):
         return
     probe = await examine(context.remote(request), call.name, call.args, Terms())
     for resource in filter(destruction_of, probe.resources):

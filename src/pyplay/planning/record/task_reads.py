@@ -70,6 +70,11 @@ class ReadLoggingMode(RunMode):
 
 
 class _LoggedTask(ReadLog):
+    """One task on one host. It is the current `LOG` while the task runs, and so is told of each read.
+
+    Reads are filed by `Part`: a keyword and what tells it from others, such as `("option", "dest")`.
+    """
+
     def __init__(self, run: RunnableTask, task: Task) -> None:
         super().__init__()
         self._run, self._task = run, task
@@ -99,6 +104,10 @@ class _LoggedTask(ReadLog):
         return value
 
     def _note_value(self, part: Part, value: Any) -> None:
+        """Note the values that can leave a resource out: a false condition, and a list such as `name: [git, jq]`.
+
+        For a loop with a label, also note the keys that its items would have without it.
+        """
         if part[0] == "when" and not value.holds:
             self._false_conditions.add(part)
         elif part[0] == "option" and is_list(value):
@@ -142,9 +151,9 @@ class _LoggedTask(ReadLog):
         if traits.layer in ("set_facts", "include_vars") or traits.regroups:
             return "deciding"  # for the tasks that read its variables or groups
         if part[0] == "when":
-            return ""
+            return ""  # a condition that holds leaves nothing out
         if part[0] != "option" or part in self._lists or self._task.kind in INCLUDES:
-            return "deciding"
+            return "deciding"  # a loop, a list or an included file says how many resources there are
         # The name of an archive or patch is part of its identity.
         if part[1] in _NAMING_OPTIONS or (part[1] == "src" and traits.name in ("unarchive", "patch", "synchronize")):
             return "item_names" if is_loop else "deciding"
@@ -168,4 +177,5 @@ def _as_in_condition(read: Read) -> Read:
 
 
 def _digest(condition: Part) -> str:
+    """Return a short name for the text of `condition`, which is the same in every run."""
     return f"{zlib.crc32(ascii(str.__str__(condition[1])).encode()):08x}"
