@@ -264,3 +264,22 @@ def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, 
         done = run("site.yml", PYPLAY_EXECUTOR=cluster.url, PYPLAY_EXECUTOR_TIMEOUT="10")
     assert done.code == 0, done.out + done.err
     assert ((run.root / "back").read_bytes(), (run.root / "log").read_text()) == (large, "ran\n")
+
+
+@slow
+def test_a_second_interrupt_does_not_wait_for_a_frozen_worker(run, logged, add_worker):
+    worker = add_worker("south")
+    run.write(SOUTH)
+    run.environ["PYPLAY_EXECUTOR_TIMEOUT"] = "300"
+    with running(run, "site.yml") as process:
+        assert wait_until(lambda: "second" in logged("demo1"))
+        os.killpg(worker.pid, signal.SIGSTOP)
+        process.send_signal(signal.SIGINT)
+        assert not wait_until(process.poll, 2)
+        process.send_signal(signal.SIGINT)
+        has_exited = wait_until(process.poll, 20)
+        os.killpg(worker.pid, signal.SIGCONT)
+        (run.root / "go").touch()
+        printed = process.communicate()[0]
+    assert has_exited
+    assert "may still be running: [demo1]" in printed

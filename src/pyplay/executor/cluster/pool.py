@@ -30,6 +30,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
+    from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.cluster.server import Server
@@ -39,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.templating.secrets import SecretTexts
 
+_LAST_MESSAGE_SECONDS = 1
 _HOSTS_PER_STEP = 25  # a node gets this many hosts before it uses its next process, since each needs a relay
 _RELAY = "pyplay.executor.cluster.relay"
 
@@ -90,6 +92,7 @@ class ClusterPool(WorkerPool):
         self._unopened: dict[int, list[Round]] = {}  # the same, once it is certain that none of them has arrived
         self._failed_to_open = Counter["Node | None"]()
         self._sessions, self._why_no_nodes = 0, ""
+        self._has_given_up = False  # on a worker's answer to `cancel`
 
     def dispatch(self, work: Round) -> None:
         """Start one task on the round's hosts. A host for which no node is left is unreachable."""
@@ -110,6 +113,16 @@ class ClusterPool(WorkerPool):
         super().release(hosts := tuple(hosts))
         if (None, 0) in self._indexes:
             self._send(self._workers[self._indexes[None, 0]], self._encode(Release(hosts)))
+
+    def cancel(self) -> Sequence[StoppedTask]:
+        """Cancel the running tasks. If a worker has not answered by the end, `close` does not wait for it again."""
+        stopped = super().cancel()
+        self._has_given_up = any(worker.stopped is None for worker in self._workers)
+        return stopped
+
+    def _drain(self, deadline: float) -> None:
+        # A session that hears no more from its relay ends by itself.
+        super()._drain(time.monotonic() + _LAST_MESSAGE_SECONDS if self._has_given_up else deadline)
 
     def _is_near(self, host: str, task: Task) -> bool:
         """Whether `host` is in the controller's zone."""
