@@ -34,3 +34,17 @@ def test_what_has_taken_the_place_of_the_directory_is_not_used(tmp_path):
     (tmp_path / "store").symlink_to(tmp_path)
     with pytest.raises(OSError, match="taken its place; set PYPLAY_WORKER_FILES"):
         ContentStore(tmp_path / "store").put(b"onetwo")
+
+
+def test_a_content_that_was_cut_short_during_a_run_is_replaced(tmp_path):
+    store = ContentStore(tmp_path)
+    path = store.put(b"onetwo")
+    assert store.find(DIGEST) == path
+    Path(path).write_bytes(b"")
+    assert store.find(DIGEST) is None
+    assert Path(store.put(b"onetwo")).read_bytes() == b"onetwo"
+
+
+def test_a_content_that_was_overwritten_between_runs_is_replaced(tmp_path):
+    Path(ContentStore(tmp_path).put(b"onetwo")).write_bytes(b"twoone")
+    assert Path(ContentStore(tmp_path).receive(DIGEST, [b"onetwo"])).read_bytes() == b"onetwo"

@@ -31,11 +31,24 @@ class ContentStore:
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
+        self._verified: dict[str, tuple[int, int, int]] = {}  # by digest: the file's inode, size and time of change
 
     def find(self, digest: str) -> str | None:
-        """Return the path of a content, or None if it is not here."""
-        path = f"{self._directory}/{digest}"
-        return path if os.access(path, os.R_OK) and self._is_ours() else None
+        """Return the path of a content, or None if it is not here or is damaged."""
+        if not self._is_ours():
+            return None
+        path = self._directory / digest
+        try:
+            status = path.stat()
+            version = status.st_ino, status.st_size, status.st_ctime_ns
+            if self._verified.get(digest) != version:
+                with path.open("rb") as file:
+                    if hashlib.file_digest(file, "sha256").hexdigest() != digest:
+                        return None
+                self._verified[digest] = version
+        except OSError:
+            return None
+        return str(path)
 
     def put(self, content: bytes) -> str:
         """Store `content`, and return its path. Raises OSError."""
