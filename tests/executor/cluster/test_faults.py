@@ -81,3 +81,12 @@ def test_a_worker_outlives_a_cleaner_of_its_directories(run, cluster, tmp_path):
     assert done.code == 0, done.out + done.err
     assert (run.root / "second").read_text() == "kept"
     assert "swept@local is not used: it cannot keep files in" in blocked.err
+
+
+def test_certificates_are_not_blamed_for_a_password_or_a_stopped_broker(run, tmp_path):
+    with cluster_with(tmp_path) as cluster:
+        with redis_client(cluster) as client:
+            client.config_set("requirepass", "secret")
+        assert "remove `requirepass`" in run("doctor", "--executor", cluster.url).out
+        cluster.kill_server()
+        assert "start the broker" in run("doctor", "--executor", cluster.url).out

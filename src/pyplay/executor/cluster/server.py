@@ -188,6 +188,10 @@ class Server:
             return "renew the certificate; `pyplay doctor --executor URL` shows the dates of this side's"
         if "mismatch, certificate is not valid for" in error:  # the libraries pass on only the text
             return f"use a name that the server's certificate has, or add {self.host} to its subjectAltName"
+        if "Authentication required" in error or "client already authenticated" in error:  # RESP2 and RESP3
+            return "remove `requirepass` from Redis; certificates are the only login"
+        if "Connection refused" in error:
+            return "start the broker, or correct the address and the port in the URL"
         if "ACCESS_REFUSED" in error or "NOT_ALLOWED" in error:
             return "let the certificate's user, or else the user guest, use the virtual host from this machine"
         if _refusal(cause):
