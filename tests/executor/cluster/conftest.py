@@ -7,11 +7,11 @@ from clusters import cluster_with, ssh_hosts
 
 # A filter runs in the worker, so it can tell which one that is. `os.environ` would show the controller's environment.
 WORKER_FILTER = """
-    import os
+    import posix
 
     class FilterModule:
         def filters(self):
-            return {"worker": lambda _: os.environb[b"SIDE"].decode()}
+            return {"worker": lambda _: posix.environ[b"SIDE"].decode()}
 """
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import tempfile
 from collections import UserDict
-from collections.abc import Mapping
+from collections.abc import Mapping, MutableMapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import inputs
@@ -34,14 +34,16 @@ def outline(vault: VaultSecrets | None) -> dict[str, str | None]:
 def adopt(variables: dict[str, str | None], fetch: Callable[[str], str]) -> None:
     """Make the controller's `variables` the `os.environ` of this whole process. `fetch` returns a missing value."""
     tempfile.gettempdir()  # it remembers this machine's directory
-    own, adopted = os.environ, _Environ(variables, fetch)
+    own, own_bytes, adopted = os.environ, os.environb, _Environ(variables, fetch)
 
     def settle() -> None:  # a child has no line to the controller, so it keeps the values that have been read
         if os.environ is adopted:
             os.environ = own  # noqa: B003
+            os.environb = own_bytes
             own.update({name: value for name, value in adopted.data.items() if value is not None})
 
     os.environ = adopted  # noqa: B003  # the programs that the worker starts keep the environment of their machine
+    os.environb = _BytesEnviron()
     os.register_at_fork(after_in_child=settle)
 
 
@@ -70,6 +72,34 @@ class _Environ(UserDict[str, Any]):
         return {**self, **other}
 
     def __ror__(self, other: Any) -> Any:
+        return {**other, **self}
+
+
+class _BytesEnviron(MutableMapping[bytes, bytes]):
+    """A view of `os.environ` in bytes."""
+
+    def __getitem__(self, name: bytes) -> bytes:
+        return os.fsencode(os.environ[os.fsdecode(name)])
+
+    def __setitem__(self, name: bytes, value: bytes) -> None:
+        os.environ[os.fsdecode(name)] = os.fsdecode(value)
+
+    def __delitem__(self, name: bytes) -> None:
+        del os.environ[os.fsdecode(name)]
+
+    def __iter__(self) -> Iterator[bytes]:
+        return map(os.fsencode, os.environ)
+
+    def __len__(self) -> int:
+        return len(os.environ)
+
+    def copy(self) -> dict[bytes, bytes]:
+        return dict(self)
+
+    def __or__(self, other: Mapping[bytes, bytes]) -> dict[bytes, bytes]:
+        return {**self, **other}
+
+    def __ror__(self, other: Mapping[bytes, bytes]) -> dict[bytes, bytes]:
         return {**other, **self}
 
 
