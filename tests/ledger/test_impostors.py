@@ -28,7 +28,7 @@ from pyplay.planning.model.steps import Call, Step
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
-from pyplay.planning.record.routes import dialled, machine_identity_of
+from pyplay.planning.record.routes import anchor_of, machine_identity_of
 from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
@@ -230,7 +230,7 @@ def test_controllers_that_share_a_ledger_share_their_endpoints_but_not_their_fil
 )
 def test_what_makes_a_route(one: Any, other: Any, *, is_same: bool) -> None:
     assert (
-        dialled(ConnectionOptions(address="h", **one)) == dialled(ConnectionOptions(address="h", **other))
+        anchor_of(ConnectionOptions(address="h", **one)) == anchor_of(ConnectionOptions(address="h", **other))
     ) == is_same
 
 

@@ -14,10 +14,9 @@ BEFORE_ANY_HOST = ("inventory/", "run/")
 
 REASONS = {
     "the user's own files or input": {
-        "engine/interactive/debugger.py": 1, "engine/interactive/prompts.py": 2, "planning/model/codec.py": 1,
+        "engine/interactive/debugger.py": 1, "engine/interactive/prompts.py": 2, "contract/value_types.py": 1,
         "playbook/arguments.py": 6, "plugins/callbacks/base.py": 1, "source/vault.py": 2, "source/yaml.py": 1,
         "templating/file_variables.py": 1, "plugins/adapters/vars_plugins.py": 1, "graph/profiles.py": 1,
-        "resume/codec.py": 1,
     },
     "a part or a rewriting of text that the user wrote": {
         "actions/local/set_stats.py": 1, "engine/batch.py": 1, "explain/assignments.py": 1, "engine/render.py": 2, "graph/preview.py": 1,

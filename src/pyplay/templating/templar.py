@@ -291,7 +291,9 @@ class Templar:
         raw = self.scope.get(name)
         if (inputs := INPUTS.get()) is not None:
             inputs[name] = raw
-            if name == "vars" or (issubclass(raw.__class__, (dict, list, tuple)) and not self.scope.is_constant(name)):
+            if name == "vars" or (
+                issubclass(type(cast("object", raw)), (dict, list, tuple)) and not self.scope.is_constant(name)
+            ):
                 note_impure()
         if name[:8] == _FACT_PREFIX or name in _DEPRECATED_NAMES:
             self._warn_if_deprecated(name, raw)

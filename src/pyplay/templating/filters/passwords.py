@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import sys
 from functools import lru_cache
-from typing import Any
+from typing import Any, cast
 
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
@@ -142,7 +142,7 @@ def hash_password(password: str, scheme: Scheme, salt: str, rounds: int | None, 
     from passlib.utils import handlers  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
 
     # The filter takes a password of any length. passlib's own setting for that is read only when it is imported.
-    vars(handlers)["MAX_PASSWORD_SIZE"] = sys.maxsize
+    cast("Any", handlers).MAX_PASSWORD_SIZE = sys.maxsize
     hasher = getattr(passlib.hash, f"{scheme.name}_crypt").using(salt=salt)
     return (hasher if rounds is None else hasher.using(rounds=rounds)).hash(data)
 

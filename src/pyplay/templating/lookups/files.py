@@ -71,7 +71,7 @@ def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
         directories = search_directories(call.templar.search_path, call.templar.basedir, "files")
         patterns = [os.path.join(directory, pattern) for directory in directories]
         inputs.read_ahead("glob", *patterns)
-        paths += next(filter(None, map(matching_files, patterns)), ())
+        paths.extend(next((files for each in patterns if (files := matching_files(each))), list[str]()))
     return paths
 
 
