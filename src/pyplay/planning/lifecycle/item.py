@@ -117,6 +117,7 @@ class ItemRules:
         )
 
     async def _run(self, proceed: RunItem) -> Result:
+        """Run the item and what follows its success. A failed check or action becomes the item's result."""
         result: Result = {}
         try:
             try:
@@ -134,6 +135,7 @@ class ItemRules:
         return result
 
     async def _before_attempts(self, proceed: RunAttempts, attempts: int) -> Result:
+        """Check the preconditions and evaluate the rules, once for all retries."""
         await self._check("precondition", {})
         await self._item.context.evaluator.run(self._read_rules)
         task = self._item.task
@@ -160,6 +162,7 @@ class ItemRules:
         return self.is_renewed or any(each.change in _CREATING_CHANGES for each in named)
 
     async def _record_actions(self, self_vars: Variables) -> None:
+        """Render the actions for a later removal, so that the ledger stores them with the item's rules."""
         request = replace(
             self._recorder.probe_request(),
             templar=self._item.templar().with_vars(self_vars),
@@ -170,6 +173,7 @@ class ItemRules:
                 self._recorder.rules[ON_DESTROY] = actions
 
     async def _check(self, kind: str, variables: Variables) -> None:
+        """Evaluate the checks of `kind`, "precondition" or "postcondition". Raises _StopError if one fails."""
         if (checks := getattr(self._rules, kind)) and not (self._predictor and self._predictor.is_uncertain()):
             checked = await self._item.context.evaluator.run(
                 run_checks, self._item.templar().with_vars(variables), checks, kind
@@ -208,11 +212,13 @@ class ItemRules:
         ignored: Sequence[str] = self._recorder.rules.get("ignore_changes", ())
         if call.name == DATA:
             call = _with_finding(call, partial(self._data, call.args))
+        # Such a call only serves the action: it polls a job, sets its own check mode, or downloads into a `sink`.
         is_auxiliary = call.name == JOB_STATUS or {"check_mode", "sink"} & call.options.keys()
         if is_auxiliary or not (ignored or self._rules.action_trigger):
             return await proceed(call)
         finding = await self._in_check_mode(call)
-        entries = self._entries(managed := _managed(finding))
+        managed = _managed(finding)
+        entries = self._entries(managed)
         if ignored and not finding.result.get("failed") and self._already_exists(managed, entries):
             applied = self._last_applied_arguments(entries, finding)
             if ignoring.covers(ignored, managed):
@@ -337,6 +343,7 @@ class ItemRules:
             item.context.emit(replace(shown, private=result.private or item.outcome.private, action=result.action))
 
     def _action_failed(self, trigger: Trigger, result: TaskResult, name: str) -> None:
+        """Raise _StopError. `on_failure: continue` prevents that, unless the host is halted or unreachable."""
         if result.halts or result.unreachable:
             self._item.outcome.halts = result.halts
             self._item.outcome.private |= result.private
@@ -349,6 +356,7 @@ class ItemRules:
 
 
 def _with_finding(call: RemoteCall, finding: Callable[[], Finding]) -> RemoteCall:
+    """Return `call`, changed so that `finding` answers it instead of the host."""
     return call._replace(options={**call.options, KNOWN_FINDING: finding})
 
 
@@ -357,6 +365,7 @@ def _managed(finding: Finding) -> list[Resource]:
 
 
 def _as_unchanged(finding: Finding, more: Mapping[str, Any]) -> Finding:
+    """Return `finding` as if its call had nothing to change. `more` is added to its result."""
     resources = [
         replace(each, change=Change.NONE, after=each.before, unknown=(), moving=()) for each in _managed(finding)
     ]

@@ -91,6 +91,7 @@ def _as_action(step: Step) -> Step:
 
 
 def _render_choices(templar: Templar, raw: Any, choices: tuple[str, ...]) -> list[str]:
+    """Render `raw`, a value or a list, to a list. Raises PlaybookError for a value that is not in `choices`."""
     value = templar.resolve(raw)
     values = value if is_list(value) else [value]
     for choice in values:
@@ -131,7 +132,8 @@ async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -
                 check_recordable(task)
                 templar = context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
                 if await context.evaluator.run(first_false, templar, (*trigger.condition, *task.when), "when") is None:
-                    is_local = (await context.remote(request).route())[0].kind == "local"
+                    connection, _become = await context.remote(request).route()
+                    is_local = connection.kind == "local"
                     own_request = replace(request, task=task, templar=templar)
                     action = await _render_action(context, own_request, is_local=is_local)
                     actions.setdefault(moment, []).append({**action, "goes_on": goes_on or action["goes_on"]})
@@ -153,9 +155,10 @@ async def _render_action(context: TaskContext, request: RemoteRequest, *, is_loc
         "timeout": None if task.timeout is None else await evaluate(timeout_of, templar, task),
         "delegate": None if is_beside_resource else target,
         "route": route_of(task, connection, become, context.variables.templar(target, request.play, task).scope),
-        "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
+        "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),  # whether its failure is ignored
     }
     if not is_beside_resource:
+        # Where the delegate's name leads now. `DirectAccess.act` refuses the action if it leads to another machine.
         action["dialled"] = anchor_of(connection)
     secret = holds_secret(to_stored(action), templar.environment.secrets)
     return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

@@ -10,7 +10,7 @@ lead to another machine by now. So `DirectAccess` has the machine identified bef
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, cast
 
 from pyplay.connection.peer import Peer, host_key_of
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
@@ -125,6 +125,13 @@ class _DirectGate(Gate):
             raise HostUnreachable(self._host, self._host, reason) from None
 
 
+class _Identified(NamedTuple):
+    """Where a route has led: the other end of the connection, and the identity of the machine there."""
+
+    peer: Peer
+    identity: Mapping[str, Any]
+
+
 class DirectAccess:
     """How direct calls reach `machine`. `task` and `host` supply the variables, but not the keywords.
 
@@ -134,7 +141,7 @@ class DirectAccess:
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
         self._context, self._host, self._machine = context, host, machine
-        self._identified: dict[str, tuple[Peer, Mapping[str, Any]]] = {}  # by route
+        self._identified: dict[str, _Identified] = {}  # by route
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -156,18 +163,19 @@ class DirectAccess:
         if dumps(route) not in self._identified:
             remote = self._remote(self._task, route, None, check_mode=True)
             finding = await examine(remote, *observing_call(()), Terms(identify=True))
-            self._identified[dumps(route)] = remote.peer, finding.machine or machine_identity_of(remote.peer, {})
-        return self._identified[dumps(route)][1]
+            identity = finding.machine or machine_identity_of(remote.peer, {})
+            self._identified[dumps(route)] = _Identified(remote.peer, identity)
+        return self._identified[dumps(route)].identity
 
     def __call__(self, route: JsonObject, *, check_mode: bool = False) -> Remote:
         """Return a Remote that uses the connection variables in `route`."""
-        return self._remote(self._task, route, self._identified[dumps(route)][0], check_mode=check_mode)
+        return self._remote(self._task, route, self._identified[dumps(route)].peer, check_mode=check_mode)
 
     def again(self, route: JsonObject, recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
         """Return the Remote and the module arguments that repeat a call with the `recorded` arguments."""
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
-        return self._remote(task, route, self._identified[dumps(route)][0], check_mode=check_mode), args
+        return self._remote(task, route, self._identified[dumps(route)].peer, check_mode=check_mode), args
 
     def probing(self, route: JsonObject, environment: Sequence[Any] = ()) -> TaskRemote:
         """Return a Remote for check-mode calls that send nothing from the ledger, and so need no `identify`."""
@@ -194,10 +202,12 @@ class DirectAccess:
     async def _is_same_delegate(self, action: JsonObject, ledger: Ledger) -> bool:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
         remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
-        if anchor_of((await remote.route())[0]) == action["dialled"]:
+        connection, _become = await remote.route()
+        recorded_anchor = action["dialled"]
+        if anchor_of(connection) == recorded_anchor:
             return True
         known = ledger.document(MACHINE, action["delegate"]).body
-        return action["dialled"] in bindings_of(known) and is_reached(
+        return recorded_anchor in bindings_of(known) and is_reached(
             known, machine_identity_of(await remote.reach(), {})
         )
 
@@ -216,7 +226,8 @@ class DirectAccess:
         - on the machine that has reported the resource, whose key and claim are under `OWNER`.
         """
         owner: tuple[Key, Claim] | None = action.get(OWNER)
-        target = action["delegate"] or (owner[1].machine if owner else self._machine)
+        _key, owner_claim = owner or (None, None)
+        target = action["delegate"] or (owner_claim.machine if owner_claim else self._machine)
         try:
             if owner and not await self._is_same_owner(*owner, ledger):
                 return f"the action '{action['name']}' was not run: {target} may now be another machine"

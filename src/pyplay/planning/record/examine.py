@@ -188,9 +188,11 @@ class _Examiner:
         self._desired: DesiredResources | None = None
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
+        """Return `module` with the reporting code added, and the instructions for that code, if it needs any."""
         self.expect(module)
         if not module.builtin:
             return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
+        # "survey" is the host's name for the class that reads the state of a module's resources.
         reader = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
         if self._builtin == JOB_STATUS and self._terms.identify:
             return builder.with_parts(module, EXAMINERS + "recorded"), {"recorded": "job", "identify": True}
@@ -200,9 +202,9 @@ class _Examiner:
         parts = EXAMINERS + "examination", STATE_READERS + reader.partition(".")[0]
         if OBSERVE in self._args:
             return builder.with_parts(module, *parts, late=readers_of(kind for kind, *_ in self._args[OBSERVE])), sent
-        return builder.with_parts(
-            module, *parts, *(() if self._terms.is_probe or self._terms.each else FOR_CHANGES)
-        ), sent
+        only_checks = self._terms.is_probe or self._terms.each
+        parts_for_changes = () if only_checks else FOR_CHANGES
+        return builder.with_parts(module, *parts, *parts_for_changes), sent
 
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
@@ -219,7 +221,7 @@ class _Examiner:
             declaration = declaration_of(module.name, self._table["resource"])
         desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)
         return self._serialized_terms() | {
-            "wish": desired and desired._asdict(),
+            "wish": desired and desired._asdict(),  # the host's name for the desired resources
             "knows_check_mode": module.knows_check_mode,
         }
 
@@ -256,8 +258,10 @@ class _Examiner:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure, marks = bool(result.pop(UNSURE, False)), take_marks(result)
-        is_sighted = self._terms.identify and (marks or resources)
-        machine: Mapping[str, Any] = machine_identity_of(cast("TaskRemote", remote).peer, marks) if is_sighted else {}
+        is_identified = self._terms.identify and (marks or resources)
+        machine: Mapping[str, Any] = (
+            machine_identity_of(cast("TaskRemote", remote).peer, marks) if is_identified else {}
+        )
         return Finding(
             result, resources, contradicted, self._secret_options, unsure, self._validate, machine, is_as_approved
         )

@@ -127,6 +127,7 @@ class LedgerRecorder(MachineTracker):
         self._finished_jobs: set[Key] = set()
         self._disconnected: set[str] = set()  # the hosts of the items that lost their connection
         self._last_write = time.monotonic()
+        # By host and file: the digest of the content that a task has overwritten, and that task's name.
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
         self.earlier_machines: Mapping[str, Any] | None = None
         self.seen: Counter[str] = Counter()
@@ -188,7 +189,9 @@ class LedgerRecorder(MachineTracker):
 
     def _queue_identity(self, name: str, seen: JsonObject) -> None:
         """Queue a new machine identity. Only the first one under a name can replace the recorded machine."""
-        if (key := (name, seen["binding"], seen["anchors"][0])) in self._identities:
+        route_anchor = seen["anchors"][0]
+        key = name, seen["binding"], route_anchor
+        if key in self._identities:
             return
         self._identities.add(key)
         if name in self.machines or name in self._first_identities:
@@ -207,7 +210,7 @@ class LedgerRecorder(MachineTracker):
 
     def _step_of(self, intent: ChangeRecord) -> Step | None:
         """Return the step of the item that wrote `intent`, if that item has ended since the last write."""
-        return self._ended.get(intent.entry.claims[0].claimant[1:]) if intent.entry.run == self._run else None
+        return self._ended.get(_item_of(intent)) if intent.entry.run == self._run else None
 
     def _queue_report(self, report: Report) -> None:
         job = self.awaited.get(report.key)
@@ -229,8 +232,12 @@ class LedgerRecorder(MachineTracker):
 
         if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
-        elif (file := file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
-            message = f"'{overwritten[file][1]}' and '{report.claim.name}' undo each other's changes in every run"
+        elif (file := file_of(report)) and file in overwritten:
+            old_digest, overwriting_task = overwritten[file]
+            digest_after_edit = resource.edit[-1]
+            if old_digest != digest_after_edit:
+                return
+            message = f"'{overwriting_task}' and '{report.claim.name}' undo each other's changes in every run"
             hint = "move the edit into the task that writes the whole file"
             self._warn(Diagnostic("file-and-part", message, help=hint, severity=Severity.WARNING))
 
@@ -249,6 +256,7 @@ class LedgerRecorder(MachineTracker):
             raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
 
     def _write_pending(self) -> None:
+        """Write the machines and the reports. Intents are closed last, so that a crash leaves them for `recovery`."""
         if self._first_identities or self._later_identities:
             if self.earlier_machines is None:
                 self.earlier_machines = machines.known_machines(self._ledger)
@@ -267,6 +275,7 @@ class LedgerRecorder(MachineTracker):
         self._last_write = time.monotonic()
 
     def _closing_batch(self) -> Transaction:
+        """Return the transaction that leaves only the intents that are still open."""
         transaction = Transaction()
         for scope in self._intent_scopes:
             document = self._ledger.document(INTENT, scope)
@@ -286,7 +295,7 @@ class LedgerRecorder(MachineTracker):
                 continue
             is_cut_off = entry.run == self._run and not entry.pending and (step is None or step.cut_off)
             # The host is known never to have started the item.
-            if is_cut_off and not entry.tainted and entry.claims[0].claimant[1:] in self._unstarted:
+            if is_cut_off and not entry.tainted and _item_of(intent) in self._unstarted:
                 continue
             if is_cut_off and intent.before is None and entry.claims[0].host in self._disconnected:
                 continue  # if the call never arrived, whoever does its work by hand must not lose that to `destroy`
@@ -296,6 +305,12 @@ class LedgerRecorder(MachineTracker):
                 yield replace(intent, entry=replace(entry, tainted=True))
             elif step.detached and not any(call.failed for call in step.calls):
                 yield replace(intent, entry=replace(entry, pending=True))
+
+
+def _item_of(intent: ChangeRecord) -> tuple[str, str, str]:
+    """Return the host, address and key of the item that wrote `intent`."""
+    claim = intent.entry.claims[0]
+    return claim.host, claim.address, claim.item
 
 
 class _CombinedObserver(ForwardingObserver):

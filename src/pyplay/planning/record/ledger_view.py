@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
     from pyplay.templating.templar import Templar
 
-    _RecordedCall = tuple[ModuleOptions, LedgerEntry, Claim, bool]  # the last is that of `_still_in_effect`
+    _RecordedCall = tuple[ModuleOptions, LedgerEntry, Claim, bool]  # the bool: whether it is still in effect
 
 
 class LedgerView:
@@ -129,7 +129,9 @@ class LedgerView:
         If the name now belongs to a different machine, the old ledger entries are disregarded. If `only_if_changed` is
         true, the identity is sent only if it differs from the record, or along with a report.
         """
-        identities, key = self._identities.setdefault(machine, {}), (seen["binding"], seen["anchors"][0])
+        identities = self._identities.setdefault(machine, {})
+        route_anchor = seen["anchors"][0]
+        key = seen["binding"], route_anchor
         if key in identities:
             return
         known = self.record_of(machine)

@@ -101,6 +101,7 @@ class ItemRecorder:
         calls: The calls that have been recorded.
         claimant: Knows the item's key, machine and route, under which the ledger records its resources.
         detached: Whether the item leaves a job running, with `poll: 0`.
+        identified_machine: The name of the item's machine, once that has reported its identity.
         job: Validates the resources of the async job that the last call started.
         only_shown: Whether the step is for a plan that will not be saved or applied, and so never reaches the ledger.
         rules: The evaluated lifecycle rules. Like `tainted` and `replacement`, they become a field of the step.
@@ -240,14 +241,14 @@ class ItemRecorder:
     def _machine_of(self, target: str) -> str:
         context, task = self.item.context, self.item.task
         try:
-            there = context.variables.templar(target, self.item.play, task)
-            kind = variable(there, "ansible_connection") or there.resolve(task.connection)
+            templar = context.variables.templar(target, self.item.play, task)
+            kind = variable(templar, "ansible_connection") or templar.resolve(task.connection)
         except AuthorError:
             return str.__str__(target)
         kind = short_name(str(kind or context.options.connection or context.settings.transport))
         # A network device runs no Python, so an ordinary module runs on the controller instead.
-        stays_here = kind in DEVICE_KINDS and traits_of(task.resolved_action).name not in DEVICE_ACTIONS
-        return CONTROLLER if kind == "local" or stays_here else str.__str__(target)
+        runs_on_controller = kind in DEVICE_KINDS and traits_of(task.resolved_action).name not in DEVICE_ACTIONS
+        return CONTROLLER if kind == "local" or runs_on_controller else str.__str__(target)
 
     # -- its calls -----------------------------------------------------------------------------------------------
 
@@ -359,6 +360,7 @@ class ItemRecorder:
 
 
 def _call_of(call: RemoteCall, finding: Finding) -> Call:
+    """Return `call` as a step stores it: with the cloud ids that were found, in place of the candidates."""
     changed, failed = bool(finding.result.get("changed")), bool(finding.result.get("failed"))
     name, args = to_stored(call.name), to_stored(call.args)
     if finding.ids or CANDIDATES in args:
@@ -454,7 +456,8 @@ async def check_unprotected(
     `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
     `protections` returns those of a scope, and `request` is that of the probe.
     """
-    task, (connection, _) = request.task, await call.remote.route()
+    task = request.task
+    connection, _become = await call.remote.route()
     machine = machine_behind(connection, request.target)
     # A built-in module changes only resources on `machine` itself. If none of those is protected, the call is safe.
     if _is_built_in(task.resolved_action) and not await protections(machine):

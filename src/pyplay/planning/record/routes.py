@@ -25,13 +25,6 @@ if TYPE_CHECKING:
     from pyplay.templating.scope import Scope
     from pyplay.templating.secrets import SecretTexts
 
-
-if TYPE_CHECKING:
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.playbook.model import Task
-    from pyplay.templating.scope import Scope
-    from pyplay.templating.secrets import SecretTexts
-
 _USER_NAMES = frozenset({"ansible_user", "ansible_ssh_user"})
 
 

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     _Probes = dict[tuple[str, str], Mapping[ResourceId, Resource] | str]  # the outcomes of repeated calls
 
 SECRET = "secret"  # noqa: S105  # a reason, not a password
-_ITSELF = "its task would change it"
+_WOULD_CHANGE = "its task would change it"
 _ONLY_A_PLAN = "only a plan can tell whether its task would change it"
 _NOT_REPORTED = "its module does not report it"
 _OTHER_MACHINE = "another machine has reported it"
@@ -113,7 +113,8 @@ class StateReader:
             elif claim.implied and not self.of_intents:
                 answer.unprobed[entry.key] = _ONLY_A_PLAN
             elif entry.is_named and not claim.unreadable:
-                by_route[dumps(claim.route)][entry.key], entries[entry.key] = claim, entry
+                by_route[dumps(claim.route)][entry.key] = claim
+                entries[entry.key] = entry
             else:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
@@ -174,7 +175,8 @@ class StateReader:
         for key, claim in claims.items():
             if key not in answer.observed:
                 _add_probe_result(key, await self._probe_once(connect, claim, probes), answer)
-                if answer.observed.get(key, ()) is None and await self._was_made_elsewhere(connect, key, claim):
+                is_absent = key in answer.observed and answer.observed[key] is None
+                if is_absent and await self._was_made_elsewhere(connect, key, claim):
                     del answer.observed[key]
                     answer.unprobed[key] = "it was made in another account or region"
 
@@ -265,13 +267,14 @@ class StateReader:
 
 
 def _add_probe_result(key: Key, probe: Mapping[ResourceId, Resource] | str, answer: MachineState) -> None:
+    """Add to `answer` what a repeated call has found out about `key`, or why it has found out nothing."""
     resource = None if isinstance(probe, str) else probe.get(key.id)
     if resource is None:
         answer.unprobed[key] = probe if isinstance(probe, str) else _NOT_REPORTED
         return
     answer.observed[key] = resource.before
     if resource.changes and not resource.moving:
-        answer.unmet[key] = _ITSELF
+        answer.unmet[key] = _WOULD_CHANGE
 
 
 def _without_unrequested(
@@ -301,7 +304,7 @@ def _repair_in(
     """
     own = probe.get(entry.key.id)
     if own is not None and own.changes and not own.moving and (decides or own.before == own.after):
-        return "its task would change it, or files below it" if args.get("recurse") else _ITSELF
+        return "its task would change it, or files below it" if args.get("recurse") else _WOULD_CHANGE
     others = [each for each in probe.values() if each.changes]
     if not others or any(Key(entry.key.scope, *each.id) in recorded for each in others if not each.implied):
         return ""
