@@ -58,14 +58,18 @@ def _failure(templar: Templar, check: Check, kind: str) -> Result:
     message = templar.resolve(check.error_message)
     operands = ", ".join(_operands(templar, check.condition))
     explanation = message.text if isinstance(message, Unknown) else str(message)
-    failure = outcome.failure(f"The {kind} `{check.condition}` failed{operands and ': '}{operands}. {explanation}")
+    summary = f"The {kind} `{check.condition}` failed"
+    if operands:
+        summary += f": {operands}"
+    failure = outcome.failure(f"{summary}. {explanation}")
     return failure if check.origin is None else {**failure, "_ansible_origin": check.origin.shown}
 
 
 def _operands(templar: Templar, condition: Any) -> Iterator[str]:
     """Yield a text such as `user.name is 'bob'` for each variable or attribute that `condition` refers to."""
     with suppress(TemplateSyntaxError):  # the condition is written inside {{ }}, so it cannot be parsed here
-        for path in dict.fromkeys(_paths(parse_expression(templar.environment.jinja, str(condition)))):
+        expression = parse_expression(templar.environment.jinja, str(condition))
+        for path in dict.fromkeys(_paths(expression)):
             try:
                 yield f"{path} is {_describe(templar.evaluate(path))}"
             except UnknownUseError:
@@ -84,6 +88,7 @@ def _describe(value: Any) -> str:
 
 
 def _paths(node: nodes.Node) -> Iterator[str]:
+    """Yield the variable accesses in a Jinja expression: `a.b` and `c` for `a.b > c | int`."""
     if path := _path(node):
         yield path
     elif isinstance(node, nodes.Call):  # skip the function's name, but keep `x` in `x.method()`

@@ -46,6 +46,8 @@ class GuardMode(RunMode):
         return self._plain.task_run(self._guarded, task, host, gate)
 
     def _remote(self, context: TaskContext, request: RemoteRequest) -> Remote:
+        """Return the `Remote` through which an action calls its modules, with the guard in front of each call."""
+
         async def guard(proceed: SendCall, call: RemoteCall) -> Result:
             if may_destroy(call.args):
                 await self._guard_of(context).check(request, call)

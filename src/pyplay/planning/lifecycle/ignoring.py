@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 _FILE_OPTIONS = ("owner", "group", "mode", "attributes", "seuser", "serole", "setype", "selevel")
+# The attributes that a module leaves alone unless the task sets them.
 _ON_REQUEST = [name for kind in KINDS.values() for name in kind.on_request]
 _ALWAYS_KNOWN = frozenset({EVERYTHING, "content", "target", "version", *_FILE_OPTIONS, *_ON_REQUEST})
 
@@ -41,23 +42,35 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
     For `copy` and `template`, `src` is returned as `content`.
     """
     value = templar.resolve(rules.ignore_changes)
-    entries = [] if value is None else [str(each) for each in (value if is_list(value) else [value])]
-    options = _options_of(traits_of(task.resolved_action).name)
+    if value is None:
+        return []
+    values = value if is_list(value) else [value]
+    entries = [str(each) for each in values]
+    traits = traits_of(task.resolved_action)
+    canonical_names = _options_of(traits.name)
     for entry in tuple(entries):
-        name = _checked_option(entry, task, rules, options)
-        aliases = (each for each in task.args if each != name and options.get(each) == options.get(name, name))
-        entries += [alias + entry.removeprefix(name) for alias in aliases]
-    copies = traits_of(task.resolved_action).ahead == "copy"
-    return ["content" if copies and entry == "src" else str.__str__(entry) for entry in entries]
+        option = _checked_option(entry, task, rules, canonical_names)
+        member = entry.removeprefix(option)  # such as `.Name` in `tags.Name`
+        canonical = canonical_names.get(option, option)
+        aliases = (name for name in task.args if name != option and canonical_names.get(name) == canonical)
+        entries += [alias + member for alias in aliases]
+    calls_copy = traits.ahead == "copy"
+    return ["content" if calls_copy and entry == "src" else str.__str__(entry) for entry in entries]
 
 
 @cache
 def _options_of(builtin: str) -> Mapping[str, str]:
     """Map each option name and alias of a built-in module to the canonical name. Other modules get an empty dict."""
-    table = read_table(builtin_directory() / f"{builtin}.py") if builtin.isidentifier() else None
-    own = action_table(builtin) if builtin else None
-    tables = table, with_module_options(own) if own and "extends" in own else own
-    return {name: option for each in tables if each for name, option in names_in(options_in(each)).items()}
+    # The module declares options, and so may its action, which runs on the controller.
+    of_module = read_table(builtin_directory() / f"{builtin}.py") if builtin.isidentifier() else None
+    of_action = action_table(builtin) if builtin else None
+    if of_action and "extends" in of_action:
+        of_action = with_module_options(of_action)
+    canonical_names: dict[str, str] = {}
+    for table in (of_module, of_action):
+        if table:
+            canonical_names.update(names_in(options_in(table)))
+    return canonical_names
 
 
 def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, str]) -> str:
@@ -69,10 +82,13 @@ def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, 
     name, *_ = option_path(entry) or ("",)
     if name in task.args or name in options or name in _ALWAYS_KNOWN:
         return name
-    hint = did_you_mean(entry, task.args)
-    if name and not hint and not (options and "ignore_changes" in rules.own):
+    suggestion = did_you_mean(entry, task.args)
+    is_inherited = "ignore_changes" not in rules.own
+    may_be_valid = is_inherited or not options  # the options of a third-party module are not known
+    if name and may_be_valid and not suggestion:
         return name
-    message, hint = f"'ignore_changes' names an unknown option of {task.action}: '{entry}'", hint or "see `pyplay doc`"
+    message = f"'ignore_changes' names an unknown option of {task.action}: '{entry}'"
+    hint = suggestion or "see `pyplay doc`"
     raise PlaybookError.of("bad-lifecycle", message, rules.places["ignore_changes"], help=hint)
 
 
@@ -82,9 +98,11 @@ def covers(ignored: Sequence[str], resources: Sequence[Resource]) -> bool:
         return True
     if not all(each.before for each in resources):  # the module does not say what differs
         return False
-    differing = {name for each in resources for name in each.unknown}
-    for each in resources:
-        differing.update(name for name, value in (each.after or {}).items() if (each.before or {}).get(name) != value)
+    differing = set[str]()
+    for resource in resources:
+        before, after = resource.before or {}, resource.after or {}
+        differing.update(name for name, value in after.items() if before.get(name) != value)
+        differing.update(resource.unknown)  # a value that is known only after the change may differ, too
     return bool(differing) and differing.issubset(ignored)
 
 
@@ -98,15 +116,20 @@ def call_without(
     Raises ActionRefused if such a value is needed and `applied` is None.
     """
     new_args = copy.deepcopy(dict(args))
-    optional = kind_of("path" if resource.id.kind == "part" else resource.id.kind).on_request
-    if module == "copy" and "content" in ignored:
-        attributes = {name: args[name] for name in _FILE_OPTIONS if args.get(name, "preserve") != "preserve"}
+    kind = "path" if resource.id.kind == "part" else resource.id.kind  # a part is a piece of a file, such as a line
+    omittable = kind_of(kind).on_request
+    if module == "copy" and "content" in ignored:  # `copy` needs content, so `file` sets the rest
+        attributes = {name: args[name] for name in _FILE_OPTIONS if name in args and args[name] != "preserve"}
         module, new_args = "file", {"path": resource.id.identity, **attributes}
+    is_builtin = bool(traits_of(module).name)
     for entry in ignored:
-        path = option_path(entry) or (entry,)
-        if path[0] not in new_args and (traits_of(module).name or path[0] not in (applied or ())):
+        path = option_path(entry) or (entry,)  # ("tags", "Name") for `tags.Name`
+        option = path[0]
+        # A third-party module may reset an option that the task has dropped since it was applied.
+        may_be_reset = not is_builtin and option in (applied or ())
+        if option not in new_args and not may_be_reset:
             continue
-        if entry in optional and traits_of(module).name:
+        if is_builtin and entry in omittable:
             del new_args[entry]
         elif applied is not None:
             _restore(new_args, applied, path)
@@ -134,11 +157,14 @@ def _restore(target: Any, applied: Any, path: Sequence[Any]) -> None:
     if rest:
         if _has(target, key):
             _restore(target[key], applied[key] if _has(applied, key) else None, rest)
-    elif _has(applied, key) and (_has(target, key) or is_map(target)):
+    elif _has(applied, key) and (_has(target, key) or is_map(target)):  # a list cannot take a new index
         target[key] = applied[key]
     elif _has(target, key):
         del target[key]
 
 
 def _has(container: Any, key: Any) -> bool:
-    return key in container if is_map(container) else is_list(container) and key in range(len(container))
+    """Whether `container` is a mapping with this key, or a list with this index."""
+    if is_map(container):
+        return key in container
+    return is_list(container) and key in range(len(container))

@@ -9,6 +9,9 @@ If the item fails after it has created its resource, that is marked as *tainted*
 
 The rules must work alike in plain runs, plans and applies. So they are middleware, which `ItemRules.around` puts around
 whatever the item does anyway. What plans and applies add is in `predict.planned_lifecycle` and `apply.applied_item`.
+
+A `Finding` is a call's result together with its resources. An *event* is `create`, `update` or `destroy`. `DATA` is
+`pyplay.builtin.data`, which like Terraform's `terraform_data` is a resource that exists only in the ledger.
 """
 
 from __future__ import annotations
@@ -46,11 +49,14 @@ from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
+    from pyplay.ledger.model import Claim
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.source.shapes import ModuleOptions, Result, Variables
     from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
     from pyplay.tasks.task_run import TaskRun
+    from pyplay.templating.templar import Templar
 
+# This asks a third-party module that replaces its resource to create the new one first.
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
 _CREATING_CHANGES = (Change.CREATE, Change.REPLACE, Change.CREATE_THEN_REMOVE)
 _EVENTS = {"create": _CREATING_CHANGES, "update": (Change.UPDATE,), "destroy": (Change.REMOVE, Change.REPLACE)}
@@ -102,7 +108,7 @@ class ItemRules:
         self._recorder, self._item, self._task_run, self._replaces = recorder, recorder.item, task_run, replaces
         self._rules: Rules = self._item.task.lifecycle or Rules()
         self._events: Mapping[str, bool | Unknown] = {}  # which of `create`, `update` and `destroy` happen
-        self._notified: list[str] = []
+        self._notified: list[str] = []  # the handlers that the item's actions have notified
         self._predictor: Predictor | None = None
         self.is_renewed = False
 
@@ -139,15 +145,20 @@ class ItemRules:
         await self._check("precondition", {})
         await self._item.context.evaluator.run(self._read_rules)
         task = self._item.task
-        if self._recorder.rules.get(CREATE_FIRST) and not traits_of(task.resolved_action).name:
+        if self._recorder.rules.get(CREATE_FIRST) and not self._is_built_in():
             self._item.task = replace(task, environment=(*task.environment, _CREATE_FIRST_ENVIRONMENT))
         return await proceed(attempts)
+
+    def _is_built_in(self) -> bool:
+        return bool(traits_of(self._item.task.resolved_action).name)
 
     async def _after_success(self, result: Result) -> None:
         """Record the item's destroy actions, check its postconditions, and run its `after_*` actions."""
         if not self._events and self._predictor is not None:
+            # No call has shown an event, but the real run may cause one. The plan must then list its actions.
             self._events = self._predictor.unknown_events(None)
             await self._trigger("before", {})
+        # Postconditions and actions read the item's result as `self`. Jinja reserves that name, so it has a second one.
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._item.visible(result))
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
@@ -158,6 +169,7 @@ class ItemRules:
         await self._trigger("after", self_vars)
 
     def _has_created(self) -> bool:
+        """Whether the item has created a resource that it names, and not just a parent directory, for example."""
         named = (each for each in self._recorder.resources if not each.implied)
         return self.is_renewed or any(each.change in _CREATING_CHANGES for each in named)
 
@@ -174,33 +186,39 @@ class ItemRules:
 
     async def _check(self, kind: str, variables: Variables) -> None:
         """Evaluate the checks of `kind`, "precondition" or "postcondition". Raises _StopError if one fails."""
-        if (checks := getattr(self._rules, kind)) and not (self._predictor and self._predictor.is_uncertain()):
-            checked = await self._item.context.evaluator.run(
-                run_checks, self._item.templar().with_vars(variables), checks, kind
-            )
-            self._recorder.rules[kind] = list(checked.results)
-            if checked.failure is not None:
-                raise _StopError(checked.failure)
+        checks = getattr(self._rules, kind)
+        if not checks or (self._predictor and self._predictor.is_uncertain()):
+            return
+        templar = self._item.templar().with_vars(variables)
+        checked = await self._item.context.evaluator.run(run_checks, templar, checks, kind)
+        self._recorder.rules[kind] = list(checked.results)
+        if checked.failure is not None:
+            raise _StopError(checked.failure)
 
     def _read_rules(self) -> None:
         """Evaluate the item's rules for the recorder, and warn about those that have no effect in this run."""
-        rules, templar = self._rules, self._item.templar()
-        for name in (name for name in FLAGS if getattr(rules, name) is not None):
-            try:
-                self._recorder.rules[name] = flag(templar, getattr(rules, name), name, default=name == "destroy")
-            except UnknownUseError:  # assume the value that keeps the resource
-                self._recorder.rules[name] = name not in ("destroy", FORCE_DESTROY)
+        rules, evaluated, templar = self._rules, self._recorder.rules, self._item.templar()
+        for name in FLAGS:
+            if (raw_value := getattr(rules, name)) is not None:
+                evaluated[name] = _evaluate_flag(templar, name, raw_value)
         if rules.prevent_destroy is not None:
-            self._recorder.rules["place"] = str(rules.places["prevent_destroy"])
+            evaluated["place"] = str(rules.places["prevent_destroy"])  # a refusal says where the rule was set
         for name in (*FLAGS, TRIGGERED_BY):
-            requirement = "an apply" if name in (CREATE_FIRST, TRIGGERED_BY) and not self._replaces else ""
-            needs_nothing = name == FORCE_DESTROY or (name == "prevent_destroy" and self._recorder.lifts_protection)
-            if name in rules.places and not needs_nothing and (requirement or self._recorder.ledger_view is None):
-                message = f"'{name}' has no effect without {requirement or 'a ledger'}"
+            if name in rules.places and (requirement := self._unmet_requirement(name)):
+                message = f"'{name}' has no effect without {requirement}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 templar.notices.append(replace(warning, help="use `pyplay apply`"))
         if rules.ignore_changes is not None:
-            self._recorder.rules["ignore_changes"] = ignoring.ignored_options(templar, self._item.task, rules)
+            evaluated["ignore_changes"] = ignoring.ignored_options(templar, self._item.task, rules)
+
+    def _unmet_requirement(self, rule: str) -> str:
+        """Return what this run lacks for `rule` to have an effect: "an apply", "a ledger", or ""."""
+        only_permits = rule == FORCE_DESTROY or (rule == "prevent_destroy" and self._recorder.lifts_protection)
+        if only_permits:
+            return ""
+        if rule in (CREATE_FIRST, TRIGGERED_BY) and not self._replaces:
+            return "an apply"
+        return "a ledger" if self._recorder.ledger_view is None else ""
 
     # -- around each call ----------------------------------------------------------------------------------------
 
@@ -210,8 +228,7 @@ class ItemRules:
         Both need to know what the call will change, so the call is first made in check mode.
         """
         ignored: Sequence[str] = self._recorder.rules.get("ignore_changes", ())
-        if call.name == DATA:
-            call = _with_finding(call, partial(self._data, call.args))
+        call = self._answering_data(call)
         # Such a call only serves the action: it polls a job, sets its own check mode, or downloads into a `sink`.
         is_auxiliary = call.name == JOB_STATUS or {"check_mode", "sink"} & call.options.keys()
         if is_auxiliary or not (ignored or self._rules.action_trigger):
@@ -220,21 +237,33 @@ class ItemRules:
         managed = _managed(finding)
         entries = self._entries(managed)
         if ignored and not finding.result.get("failed") and self._already_exists(managed, entries):
-            applied = self._last_applied_arguments(entries, finding)
-            if ignoring.covers(ignored, managed):
-                no_job = {NO_JOB_KEY: True} if self._item.task.async_seconds else {}
-                finding = unchanged = _as_unchanged(finding, no_job)
-                call = call._replace(args=ignoring.as_applied(ignored, call.args, applied))
-                call = _with_finding(call, lambda: unchanged)
-            else:
-                name, args = ignoring.call_without(ignored, call.name, call.args, managed[0], applied)
-                call = call._replace(name=name, args=args)
-                call = _with_finding(call, partial(self._data, args)) if name == DATA else call
-                finding = await self._in_check_mode(call) if self._rules.action_trigger else finding
+            call, finding = await self._without_ignored(ignored, call, finding, entries)
+        # An item may make several calls. Only the first one that causes an event runs the actions.
         if not self._events and (events := self._events_of(finding, entries)):
             self._events = events
             await self._trigger("before", {})
         return await proceed(call)
+
+    async def _without_ignored(
+        self, ignored: Sequence[str], call: RemoteCall, finding: Finding, entries: Sequence[LedgerEntry]
+    ) -> tuple[RemoteCall, Finding]:
+        """Return `call` and its `finding` from check mode, changed so that the `ignored` options cause no update."""
+        managed = _managed(finding)
+        applied = self._last_applied_arguments(entries, finding)
+        if ignoring.covers(ignored, managed):  # nothing else differs, so the call is recorded but not sent
+            no_job = {NO_JOB_KEY: True} if self._item.task.async_seconds else {}
+            unchanged = _as_unchanged(finding, no_job)
+            call = call._replace(args=ignoring.as_applied(ignored, call.args, applied))
+            return _with_finding(call, lambda: unchanged), unchanged
+        name, args = ignoring.call_without(ignored, call.name, call.args, managed[0], applied)
+        call = self._answering_data(call._replace(name=name, args=args))
+        if self._rules.action_trigger:  # only triggers need to know what the rewritten call changes
+            finding = await self._in_check_mode(call)
+        return call, finding
+
+    def _answering_data(self, call: RemoteCall) -> RemoteCall:
+        """Return `call`, changed so that the ledger answers it if its module is DATA."""
+        return _with_finding(call, partial(self._data, call.args)) if call.name == DATA else call
 
     async def _in_check_mode(self, call: RemoteCall) -> Finding:
         if call.name == DATA:
@@ -251,14 +280,20 @@ class ItemRules:
             return Finding({"changed": False})
         address, key = self._item.task.address, self._recorder.claimant.key()
         machine, stack = self._recorder.machine(), ledger_view.stack
-        if self._item.item_vars and not key.strip("[]"):
+        is_unnamed_loop_item = self._item.item_vars and not key.strip("[]")
+        if is_unnamed_loop_item:
             raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and remove no_log")
-        name = address + key if address.startswith(f"{stack} > ") else f"{stack}: {address}{key}"
+        # The resource is named after its task. Other playbooks and hosts that use the machine must get other names.
+        name = address + key
+        if not address.startswith(f"{stack} > "):
+            name = f"{stack}: {name}"
+        if machine != self._item.host:
+            name = f"{name} for {self._item.host}"
         recorded = ledger_view.lifecycle.claimed(machine, self._item.host, address, key)
-        name = name if machine == self._item.host else f"{name} for {self._item.host}"
         return _data_finding(args["input"], name, recorded)
 
     def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
+        """Return the ledger's entries for those of `resources` that it records."""
         keys = [Key(each.endpoint or self._recorder.machine(), *each.id) for each in resources]
         ledger_view = self._recorder.ledger_view
         return list(ledger_view.ledger.find(keys).values()) if ledger_view and keys else []
@@ -268,7 +303,7 @@ class ItemRules:
 
         For a third-party module, the resources must also be in the ledger, so `entries` must not be empty.
         """
-        is_builtin = bool(traits_of(self._item.task.resolved_action).name)
+        is_builtin = self._is_built_in()
         if not is_builtin and not (resources and self._recorder.ledger_view):
             raise ActionRefused(
                 f"ignore_changes on {self._item.task.action} needs a ledger and an entry in resources.yml"
@@ -283,16 +318,17 @@ class ItemRules:
         """
         if self._recorder.ledger_view is None:
             return None
-        machine, seen = self._recorder.machine(), probe.machine
-        known = self._recorder.ledger_view.record_of(machine)
-        claims = [
-            claim
-            for entry in entries
-            for claim in entry.claims
-            if claim.action == self._item.task.resolved_action
-            and (entry.key.scope != machine or not seen or may_use(known, seen, entry.key, claim))
-        ]
-        claims.sort(key=lambda claim: (claim.address == self._item.task.address, claim.order))
+        task, machine, identity = self._item.task, self._recorder.machine(), probe.machine
+        machine_record = self._recorder.ledger_view.record_of(machine)
+        claims: list[Claim] = []
+        for entry in entries:
+            needs_proof = entry.key.scope == machine and identity
+            for claim in entry.claims:
+                if claim.action != task.resolved_action:
+                    continue
+                if not needs_proof or may_use(machine_record, identity, entry.key, claim):
+                    claims.append(claim)
+        claims.sort(key=lambda claim: (claim.address == task.address, claim.order))  # the best one comes last
         return self._recorder.ledger_view.ledger.arguments(claims[-1].arguments) if claims else None
 
     # -- triggers ------------------------------------------------------------------------------------------------
@@ -331,12 +367,13 @@ class ItemRules:
             self._recorder.steps_before += steps_of(result)
         else:
             self._recorder.steps_after += steps_of(result)
-        values = result.register_vars or {}
+        registered = result.register_vars or {}
         if result.register:
-            values = {result.register: outcome.without_internal_keys(result.result)}
+            registered = {result.register: outcome.without_internal_keys(result.result)}
+        # The store carries variables to later tasks, and the overlay shows them to the rest of this one.
         state.store.merge(result.store)
-        state.store.merge({"set_facts": {item.host: values}})
-        state.overlay.update(result.store.get("set_facts", {}).get(item.host, {}), **values)
+        state.store.merge({"set_facts": {item.host: registered}})
+        state.overlay.update(result.store.get("set_facts", {}).get(item.host, {}), **registered)
         self._notified += result.notify
         if not item.context.options.planning and not result.skipped:
             shown = ItemResult(host=item.host, task_id=item.task.id, result=result.result, label=f"{moment}: {name}")
@@ -355,12 +392,21 @@ class ItemRules:
             raise _StopError(outcome.failure(f"The action '{name}' failed{detail}"))
 
 
+def _evaluate_flag(templar: Templar, name: str, raw_value: Any) -> bool:
+    """Evaluate a boolean rule. If a plan cannot know it yet, assume the value that keeps the resource."""
+    try:
+        return flag(templar, raw_value, name, default=name == "destroy")
+    except UnknownUseError:
+        return name not in ("destroy", FORCE_DESTROY)
+
+
 def _with_finding(call: RemoteCall, finding: Callable[[], Finding]) -> RemoteCall:
     """Return `call`, changed so that `finding` answers it instead of the host."""
     return call._replace(options={**call.options, KNOWN_FINDING: finding})
 
 
 def _managed(finding: Finding) -> list[Resource]:
+    """Return the resources that the call names, without those that it only reads or affects on the side."""
     return [each for each in finding.resources if each.change is not Change.READ and not each.implied]
 
 
@@ -384,7 +430,12 @@ def _data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Fin
         raise ActionRefused("the last applied value is encrypted with another key")
     before = entry.attributes if entry else None
     after = {"content": hashlib.sha256(dumps(to_stored(value)).encode()).hexdigest()}
-    change = Change.CREATE if before is None else Change.NONE if before == after else Change.UPDATE
+    if before is None:
+        change = Change.CREATE
+    elif before == after:
+        change = Change.NONE
+    else:
+        change = Change.UPDATE
     resource = Resource(
         id=entry.key.id if entry else ResourceId("data", name), change=change, before=before, after=after
     )

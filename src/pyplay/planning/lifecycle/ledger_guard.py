@@ -40,7 +40,7 @@ _PATIENCE = 5.0  # seconds
 
 
 class LedgerGuard:
-    """The protections that the ledger holds for a run of `playbooks`. Each scope is read once."""
+    """The protections that the ledger holds for a run of `playbooks`. Each scope (machine or service) is read once."""
 
     def __init__(self, context: TaskContext, playbooks: Sequence[str]) -> None:
         self._context, self._playbooks = context, playbooks
@@ -51,19 +51,16 @@ class LedgerGuard:
         connection, _ = await call.remote.route()
         machine = machine_behind(connection, request.target)
         if await self._protections(machine):
-            refuse_ahead()  # the probe must see what the earlier tasks have done
+            refuse_ahead()  # the task must wait for its turn, so that check mode sees what the earlier ones have done
         rules = request.task.lifecycle
+        # Only an explicit `prevent_destroy: false` lifts the protection of the task's own resource.
         lifts = rules is not None and not flag(request.templar, rules.prevent_destroy, RULE, default=True)
-        probe = replace(request, check_mode=True, diff=False, background=None, gate=Gate())
-        await check_unprotected(self._context, probe, call, self._protections, lifts=lifts)
+        check_request = replace(request, check_mode=True, diff=False, background=None, gate=Gate())
+        await check_unprotected(self._context, check_request, call, self._protections, lifts=lifts)
 
     async def _protections(self, scope: str) -> Protections:
-        reading, deadline = self._readings.get(scope, (None, 0.0))
-        if reading is None or (reading.done() and reading.exception() is not None):
-            reading, deadline = self._readings[scope] = Future[Protections](), time.monotonic() + _PATIENCE
-            reading.set_running_or_notify_cancel()  # other tasks still need it if this one is cancelled
-            # A daemon thread, because a database that hangs must hold up neither the other hosts nor the exit.
-            threading.Thread(target=self._read, args=(scope, reading), daemon=True).start()
+        """Return the protected resources of `scope`. Raises ActionRefused if they cannot be read in time."""
+        reading, deadline = self._reading_of(scope)
         try:
             if reading.done():
                 return reading.result()
@@ -76,6 +73,20 @@ class LedgerGuard:
             f"nothing is removed, because {RULE} cannot be checked: {reason}; "
             "to run without that check, set `ledger = never` under [pyplay], or PYPLAY_LEDGER=never"
         )
+
+    def _reading_of(self, scope: str) -> tuple[Future[Protections], float]:
+        """Return the reading of `scope` that all tasks share, and its deadline. One that has failed is started anew."""
+        if scope in self._readings:
+            reading, deadline = self._readings[scope]
+            has_failed = reading.done() and reading.exception() is not None
+            if not has_failed:
+                return reading, deadline
+        reading = Future[Protections]()
+        reading.set_running_or_notify_cancel()  # other tasks still need it if this one is cancelled
+        self._readings[scope] = reading, time.monotonic() + _PATIENCE
+        # A daemon thread, because a database that hangs must hold up neither the other hosts nor the exit.
+        threading.Thread(target=self._read, args=(scope, reading), daemon=True).start()
+        return self._readings[scope]
 
     def _read(self, scope: str, reading: Future[Protections]) -> None:
         settings = self._context.settings

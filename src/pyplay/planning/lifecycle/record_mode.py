@@ -1,8 +1,14 @@
 """The mode in which workers run a playbook without a plan, and report its resources for the ledger.
 
-Tasks behave exactly as in a run without a ledger. To keep this cheap, a call that the ledger already records takes a
-fast path. On that path, the host reports the call's resources only if the call changes them. All other calls need the
-module `recording`, which is imported only then.
+This is the setting `ledger = always`. Tasks behave exactly as in a run without a ledger. To keep this cheap, a module
+call takes one of two paths:
+
+- The *fast path* is for a call that has a *receipt*: the ledger shows that the same task has made it before. The host
+  then reports the call's resources only if the call changes them.
+- Any other call goes through an `ItemRecorder`, and the host always reports. That code is imported only when it is
+  needed, so a run that changes nothing does not load it.
+
+Receipts are void once a host has been reinstalled. So the first call to each machine also asks for its machine id.
 """
 
 from __future__ import annotations
@@ -58,7 +64,7 @@ class RecordMode(RunMode):
 
 
 class _ReportingTask(TaskHooks):
-    """A task whose steps are converted to updates for the ledger."""
+    """A task that attaches to its result what its items have found for the ledger."""
 
     def __init__(self, run: TaskRun, ledger_view: LedgerView) -> None:
         self._run, self._ledger_view = run, ledger_view
@@ -71,7 +77,8 @@ class _ReportingTask(TaskHooks):
         attached: list[Attachments] = [ended.attachments for ended in self._run.outcomes if ended.attachments]
         if not attached:
             return finished
-        steps, machines = [step for each in attached for step in each.steps], [each.machine for each in attached]
+        steps = [step for attachments in attached for step in attachments.steps]
+        machines = [attachments.machine for attachments in attached]
         notes = self._ledger_view.notes(str.__str__(finished.host), steps, machines)
         return replace(finished, attachments=Attachments(notes=notes)) if notes else finished
 
@@ -84,10 +91,10 @@ class _NeedsRecording(Exception):  # noqa: N818  # a normal outcome, not an erro
 
 
 class _ReportingItem:
-    """An item that gets a recorder, and so a step, only if it may have something new for the ledger."""
+    """One loop item, or a task without a loop. It gets a recorder only if it may have something new for the ledger."""
 
     _recorder: ItemRecorder | None = None
-    _identified_machine = ""
+    _identified_machine = ""  # the machine that has sent its id on the fast path
     _identifies: bool  # whether the current call asks the host for its machine id
     _may_repeat: bool  # whether the current call may be sent a second time
 
@@ -96,7 +103,8 @@ class _ReportingItem:
 
     async def run(self) -> ItemOutcome:
         parts = ItemParts(around_call=(self._call,), find_unchanged=_find_unchanged)
-        ended, recorder = await self._item.run(parts), self._recorder
+        ended = await self._item.run(parts)
+        recorder = self._recorder
         steps = recorder.steps() if recorder and recorder.calls else ()
         machine = self._identified_machine or (recorder.identified_machine if recorder else "")
         if steps or machine:
@@ -104,16 +112,25 @@ class _ReportingItem:
         return ended
 
     async def _call(self, _proceed: SendCall, call: RemoteCall) -> Result:
-        if PREFETCHED in call.options:  # the call for the top of the tree has identified the machine, and set the route
-            is_recorded = self._claimant.has_receipt(self._ledger_view, call)
-            return {"changed": False} if is_recorded else await self._recorder_for(call).call(call)
+        """Make `call` on the fast path if possible, and otherwise through the recorder."""
+        result = await self._try_fast_path(call)
+        if result is None:
+            result = await self._recorder_for(call).call(call)
+        return result
+
+    async def _try_fast_path(self, call: RemoteCall) -> Result | None:
+        """Return the result of `call`, or None if it has changed nothing yet and needs the recorder."""
+        if PREFETCHED in call.options:
+            # A recursive `copy` has already found this file unchanged. Its call for the top of the tree has identified
+            # the machine, and told the claimant how the item connects.
+            return {"changed": False} if self._claimant.has_receipt(self._ledger_view, call) else None
         try:
             examiner = partial(self._prepare_fast_call, call)
             result = await call.remote.module(call.name, call.args, examiner=examiner, **call.options)
         except _NeedsRecording:
-            return await self._recorder_for(call).call(call)
-        if self._may_repeat and result.get(RESOURCES) == NOT_RUN:
-            return await self._recorder_for(call).call(call)
+            return None
+        if self._may_repeat and result.get(RESOURCES) == NOT_RUN:  # see `_FastPathExaminer`
+            return None
         if RESOURCES in result:
             self._take_report(call, result)
         elif self._identifies and (marks := take_marks(result)):
@@ -123,50 +140,64 @@ class _ReportingItem:
     def _prepare_fast_call(
         self, call: RemoteCall, module: BuiltModule, builder: ModuleBuilder
     ) -> tuple[BuiltModule, dict[str, Any] | None]:
-        """Act as the `Examiner` of a call on the fast path. Raises _NeedsRecording if the call cannot take it."""
-        ledger_view, claimant, destination = self._ledger_view, self._claimant, call.remote.destination
-        claimant.take_route(destination.connection, destination.become)
-        if (
-            not module.builtin
-            or "resource" not in (module.options or ())
-            or self._item.task.async_seconds
-            or (may_destroy(call.args) and ledger_view.lifecycle.protections(claimant.machine))
-            or not claimant.has_receipt(ledger_view, call)
-        ):
+        """Return the module and the host's instructions for the fast path, or raise _NeedsRecording.
+
+        `Remote.module` calls this just before it sends `call`, when the module and the connection are known.
+        """
+        destination = call.remote.destination
+        self._claimant.take_route(destination.connection, destination.become)
+        if not self._may_take_fast_path(call, module):
             raise _NeedsRecording
-        self._identifies = not ledger_view.has_seen(claimant.machine)
+        self._identifies = not self._ledger_view.has_seen(self._claimant.machine)
         # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
         # run after them.
-        self._may_repeat = self._item.gate is NO_GATE or not isinstance(self._item.gate, CallPosition)
-        return _examiner(identify=self._identifies, may_repeat=self._may_repeat)(module, builder)
+        gate = self._item.gate
+        looks_ahead = gate is not NO_GATE and isinstance(gate, CallPosition)
+        self._may_repeat = not looks_ahead
+        examiner = _shared_examiner(identify=self._identifies, may_repeat=self._may_repeat)
+        return examiner(module, builder)
+
+    def _may_take_fast_path(self, call: RemoteCall, module: BuiltModule) -> bool:
+        declares_resources = "resource" in (module.options or ())
+        if not module.builtin or not declares_resources or self._item.task.async_seconds:
+            return False
+        if may_destroy(call.args) and self._ledger_view.lifecycle.protections(self._claimant.machine):
+            return False  # the recorder enforces `prevent_destroy`
+        return self._claimant.has_receipt(self._ledger_view, call)
 
     def _take_report(self, call: RemoteCall, result: Result) -> None:
         """Remove the host's report from the `result` of a finished call, and record the call."""
         from pyplay.planning.record.examine import finding_in  # noqa: PLC0415
 
-        recorder, finding = self._recorder_for(call), finding_in(call.remote, call.name, call.args, result)
+        recorder = self._recorder_for(call)
+        finding = finding_in(call.remote, call.name, call.args, result)
         recorder.note_machine(finding, call.remote.destination.connection)
         if finding.resources:
             recorder.record(call, finding)
 
     async def _take_identity(self, call: RemoteCall, marks: Mapping[str, str]) -> None:
-        """Note which machine has answered a call that changed nothing. If it is a new one, record the call again."""
+        """Note which machine has answered a call that changed nothing. `marks` has its machine id and host key."""
         ledger_view, machine, peer = self._ledger_view, self._claimant.machine, call.remote.peer
-        seen, secrets = machine_identity_of(peer, marks), self._item.base.environment.secrets
+        identity = machine_identity_of(peer, marks)
+        secrets = self._item.base.environment.secrets
         # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
-        is_own = machine in (self._item.host, CONTROLLER)
-        ledger_view.note_machine(machine, seen, peer.options, secrets, only_if_changed=is_own)
+        is_delegate = machine not in (self._item.host, CONTROLLER)
+        ledger_view.note_machine(machine, identity, peer.options, secrets, only_if_changed=not is_delegate)
         self._identified_machine = machine
-        if not ledger_view.is_replaced(machine):
-            return
-        # Later tasks may already have run. If the call would now change something, or fails, the next run records it.
-        again = self._item.context.remote(replace(call.remote.request, gate=NO_GATE, check_mode=True, diff=False))
-        with suppress(HostUnreachable, RunnerError):
-            from pyplay.planning.record.examine import Terms, examine  # noqa: PLC0415
+        if ledger_view.is_replaced(machine):
+            await self._record_on_new_machine(call)
 
-            terms = Terms(identify=True)
-            finding = await examine(again, call.name, call.args, terms, blobs=call.options.get("blobs"))
-            if not any(map(finding.result.get, ("changed", "failed", "skipped"))):
+    async def _record_on_new_machine(self, call: RemoteCall) -> None:
+        """Repeat `call` in check mode to learn its resources, since its receipt was that of the former machine.
+
+        Later tasks may already have run. If the call would now change something, or fails, the next run records it.
+        """
+        from pyplay.planning.record.examine import Terms, examine  # noqa: PLC0415
+
+        remote = self._item.context.remote(replace(call.remote.request, gate=NO_GATE, check_mode=True, diff=False))
+        with suppress(HostUnreachable, RunnerError):
+            finding = await examine(remote, call.name, call.args, Terms(identify=True), blobs=call.options.get("blobs"))
+            if not any(finding.result.get(status) for status in ("changed", "failed", "skipped")):
                 self._recorder_for(call).record(call, finding)
 
     def _recorder_for(self, call: RemoteCall) -> ItemRecorder:
@@ -179,13 +210,14 @@ class _ReportingItem:
 
 
 def _find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Awaitable[Mapping[int, object]]:
+    """Ask the host about all files of a recursive `copy` at once. This wrapper only delays the import."""
     from pyplay.planning.record.examine import find_unchanged  # noqa: PLC0415
 
     return find_unchanged(remote, name, calls)
 
 
-class _RecordedCalls:
-    """The `Examiner` for calls of built-in modules that the ledger already records.
+class _FastPathExaminer:
+    """Adds the host's code for the fast path to a built-in module.
 
     The host reports the resources of such a call only if the call changes something. If the module's check mode is
     exact, the call is first *rehearsed*, that is, run in check mode.
@@ -205,14 +237,22 @@ class _RecordedCalls:
         return self._prepared[module.digest]
 
     def _prepare(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any]]:
-        rehearse = traits_of(module.name.rpartition(".")[2]).exact_check
-        terms = {"recorded": "rehearse" if rehearse else "run", **({"identify": True} if self._identify else {})}
+        short_name = module.name.rpartition(".")[2]
+        rehearse = traits_of(short_name).exact_check
+        instructions: dict[str, Any] = {"recorded": "rehearse" if rehearse else "run"}
+        if self._identify:
+            instructions["identify"] = True
+        fast_path_code = EXAMINERS + "recorded"
         if rehearse and self._may_repeat:
-            return builder.with_parts(module, EXAMINERS + "recorded"), terms
-        reader = STATE_READERS + (module.options or {})["resource"]["survey"]
-        parts = EXAMINERS + "examination", reader.rpartition(".")[0], *FOR_CHANGES
-        extended = builder.with_parts(module, EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
-        return extended, {**terms, "survey": reader}
+            return builder.with_parts(module, fast_path_code), instructions
+        # "survey" is the host's name for the class that reads the state of a module's resources.
+        reader_class = STATE_READERS + (module.options or {})["resource"]["survey"]
+        reader_module = reader_class.rpartition(".")[0]
+        reporting_code = EXAMINERS + "examination", reader_module, *FOR_CHANGES
+        # After a rehearsal, the host needs that code only if something changes, and so imports it late.
+        preloaded = () if rehearse else reporting_code
+        extended = builder.with_parts(module, fast_path_code, *preloaded, late=reporting_code)
+        return extended, {**instructions, "survey": reader_class}
 
 
-_examiner = cache(_RecordedCalls)
+_shared_examiner = cache(_FastPathExaminer)  # so that a worker prepares a module once, and not for each call

@@ -69,7 +69,8 @@ async def run_action(
     context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop)
     task = replace(action, when=(Trusted(FIRES), *trigger.condition, *action.when))
     result = await task_run(context, task, recorder.item.host).run()
-    return replace(result, attachments=Attachments(tuple(map(_as_action, steps_of(result)))))
+    steps = tuple(_as_action(step) for step in steps_of(result))  # the action's entries in the plan
+    return replace(result, attachments=Attachments(steps))
 
 
 def _guarded_remote(context: TaskContext, ledger_view: LedgerView, request: RemoteRequest) -> Remote:
@@ -109,6 +110,8 @@ def _drop(_: object) -> None:
 
 @dataclass(frozen=True, slots=True)
 class _WithVariables:
+    """The variables of `base`, with `extra` on top. That is how an action sees its task's `item` and `self`."""
+
     base: TaskVariables
     extra: Mapping[str, Any]
 
@@ -127,16 +130,27 @@ async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -
         for trigger in request.task.lifecycle.action_trigger:
             if fires(request.templar, trigger, {f"{moment}_destroy": True}) is False:
                 continue
-            goes_on = on_failure(request.templar, trigger) == "continue"
-            for task in trigger.actions:
-                check_recordable(task)
-                templar = context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
-                if await context.evaluator.run(first_false, templar, (*trigger.condition, *task.when), "when") is None:
-                    connection, _become = await context.remote(request).route()
-                    is_local = connection.kind == "local"
-                    own_request = replace(request, task=task, templar=templar)
-                    action = await _render_action(context, own_request, is_local=is_local)
-                    actions.setdefault(moment, []).append({**action, "goes_on": goes_on or action["goes_on"]})
+            for action in await _render_actions_of(trigger, context, request):
+                actions.setdefault(moment, []).append(action)
+    return actions
+
+
+async def _render_actions_of(trigger: Trigger, context: TaskContext, request: RemoteRequest) -> list[dict[str, Any]]:
+    """Render the actions of `trigger` whose conditions hold. `request` is that of the task that has the resource."""
+    ignores_failures = on_failure(request.templar, trigger) == "continue"
+    actions: list[dict[str, Any]] = []
+    for task in trigger.actions:
+        check_recordable(task)
+        templar = context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
+        false_condition = await context.evaluator.run(first_false, templar, (*trigger.condition, *task.when), "when")
+        if false_condition is not None:
+            continue
+        connection, _become = await context.remote(request).route()
+        action_request = replace(request, task=task, templar=templar)
+        action = await _render_action(context, action_request, is_local=connection.kind == "local")
+        if ignores_failures:
+            action["goes_on"] = True
+        actions.append(action)
     return actions
 
 
@@ -145,8 +159,10 @@ async def _render_action(context: TaskContext, request: RemoteRequest, *, is_loc
     task, templar, evaluate = request.task, request.templar, context.evaluator.run
     target = await evaluate(delegate_of, templar, task) or request.owner
     connection, become = await context.remote(replace(request, target=target)).route()
-    # Without a delegate, the action runs on the machine that has the resource.
-    is_beside_resource = target == request.target and (connection.kind == "local" or not is_local)
+    # No delegate is stored if the action runs on the machine that has the resource. The same host name does not prove
+    # that: the resource's task may have had `connection: local`.
+    leaves_controller = is_local and connection.kind != "local"
+    is_beside_resource = target == request.target and not leaves_controller
     action = {
         "name": task.label,
         "module": task.resolved_action,
@@ -160,5 +176,6 @@ async def _render_action(context: TaskContext, request: RemoteRequest, *, is_loc
     if not is_beside_resource:
         # Where the delegate's name leads now. `DirectAccess.act` refuses the action if it leads to another machine.
         action["dialled"] = anchor_of(connection)
-    secret = holds_secret(to_stored(action), templar.environment.secrets)
-    return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})
+    has_secret = holds_secret(to_stored(action), templar.environment.secrets)
+    is_private = has_secret or request.private or flag(templar, task.no_log, "no_log")
+    return to_stored({**action, "private": is_private})

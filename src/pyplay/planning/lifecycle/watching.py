@@ -7,7 +7,7 @@ change is not certain, neither is the replacement, and the apply decides.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.graph.references import triggering_tasks
@@ -27,6 +27,14 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
+class _Cause(NamedTuple):
+    """A watch that fires. `name` is its name for users, and `sure` says whether the change is certain."""
+
+    watch: Watch
+    name: str
+    sure: bool
+
+
 def triggered_replacement(
     templar: Templar, task: Task, play: Play, host: str, records: RuleRecords
 ) -> Replacement | None:
@@ -35,40 +43,58 @@ def triggered_replacement(
     Creating a resource triggers nothing, unless it takes the place of a resource that the ledger records.
     Raises AuthorError.
     """
-    names = _watches(templar, task, records.lineage(play), play.basedir)
-    for watch in (each for each in names if each.attribute):
-        attributes = {name for event in records.history.events(host, Watch(watch.address)) for name in event.observed}
+    watches = _watches(templar, task, records.lineage(play), play.basedir)
+    _check_attributes(watches, task, host, records)
+    causes: list[_Cause] = []
+    for watch, name in watches.items():
+        for event in records.history.events(host, watch):
+            if event.change is Change.CREATE and not records.claimed(event.scope, host, watch.address, event.key):
+                continue
+            item_watch = watch._replace(key=event.key or watch.key)  # narrowed to the loop item that changes
+            causes.append(_Cause(item_watch, name, event.sure))
+    if not causes:
+        return None
+    sure = any(cause.sure for cause in causes)
+    # If some causes are certain, the note names only those.
+    names = ", ".join(dict.fromkeys(cause.name for cause in causes if cause.sure == sure))
+    note = f"triggered by {names}" if sure else f"only if it is triggered by {names}"
+    fired_watches = tuple(dict.fromkeys(cause.watch for cause in causes))
+    return Replacement(forced=True, sure=sure, watches=fired_watches, notes=(note,))
+
+
+def _check_attributes(watches: dict[Watch, str], task: Task, host: str, records: RuleRecords) -> None:
+    """Raise PlaybookError if a watch names an attribute that the watched resources lack. It would never fire."""
+    for watch, name in watches.items():
+        if not watch.attribute:
+            continue
+        all_events = records.history.events(host, Watch(watch.address))
+        attributes = {attribute for event in all_events for attribute in event.observed}
         if attributes and watch.attribute not in attributes:
-            message = f"{TRIGGERED_BY} refers to {names[watch]}, which has no such attribute"
+            message = f"{TRIGGERED_BY} refers to {name}, which has no such attribute"
             hint = f"it has {', '.join(sorted(attributes))}"
             raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=hint)
-    fired = [
-        (watch._replace(key=event.key or watch.key), event.sure, name)
-        for watch, name in names.items()
-        for event in records.history.events(host, watch)
-        if event.change is not Change.CREATE or records.claimed(event.scope, host, watch.address, event.key)
-    ]
-    if not fired:
-        return None
-    sure = any(is_sure for _, is_sure, _ in fired)
-    causes = ", ".join(dict.fromkeys(name for _, is_sure, name in fired if is_sure == sure))
-    note = f"{'triggered by' if sure else 'only if it is triggered by'} {causes}"
-    return Replacement(forced=True, sure=sure, watches=tuple(dict.fromkeys(each[0] for each in fired)), notes=(note,))
 
 
 def _watches(templar: Templar, task: Task, lineage: Lineage, directory: str) -> dict[Watch, str]:
     """Return the tasks that `replace_triggered_by` of `task` names, each with its display name. Raises AuthorError."""
-    origin, value = task.lifecycle.places[TRIGGERED_BY], templar.resolve(task.lifecycle.replace_triggered_by)
+    origin = task.lifecycle.places[TRIGGERED_BY]
+    value = templar.resolve(task.lifecycle.replace_triggered_by)
     if (unknown := unknown_in(value)) is not None:
-        unknown.refuse()
+        unknown.refuse()  # raises, since the plan cannot tell which tasks are meant
+    entries = value if is_list(value) else [value]
     watches: dict[Watch, str] = {}
-    for reference in (reference_of(each, origin) for each in (value if is_list(value) else [value])):
-        named = triggering_tasks(reference, task, lineage.names)
-        included = (inner for each in named for inner in lineage.with_included(each))
-        for other in (each for each in included if may_manage(each.resolved_action)):
-            base = other.role.path if other.role else directory
-            key = "" if reference.item is None else loop_key(reference.item, base)
-            attribute = "" if other.resolved_action == DATA else str.__str__(reference.attribute)
-            name = other.label if other.name else reference.task
-            watches[Watch(other.address, key, attribute)] = f"{attribute}{attribute and ' of '}'{name}'{key}"
+    for entry in entries:
+        reference = reference_of(entry, origin)  # a task's name, and perhaps a loop item and an attribute
+        named_tasks = triggering_tasks(reference, task, lineage.names)
+        # The name of an include stands for the tasks in it.
+        watched_tasks = (inner for named in named_tasks for inner in lineage.with_included(named))
+        for watched in watched_tasks:
+            if not may_manage(watched.resolved_action):
+                continue
+            base_directory = watched.role.path if watched.role else directory
+            key = "" if reference.item is None else loop_key(reference.item, base_directory)
+            attribute = "" if watched.resolved_action == DATA else str.__str__(reference.attribute)
+            label = watched.label if watched.name else reference.task
+            name = f"'{label}'{key}"
+            watches[Watch(watched.address, key, attribute)] = f"{attribute} of {name}" if attribute else name
     return watches
