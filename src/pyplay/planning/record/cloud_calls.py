@@ -9,7 +9,10 @@ one. It is therefore told the ids that the ledger has recorded. One call of the 
 4. If something has changed, the companion reads the resources again.
 
 A resource counts as created only if the search has found nothing, so pyplay never owns what was there before.
-`ledger.resources.cloud` describes the table that says how to do all this for a module.
+
+How to do all this for a module is in its `by_id` *table* (see `docs/reference/resources.md`). Most of its values are
+paths, such as `vpc.id`, which `texts_at` looks up in the arguments or in a result. A *description* is what the
+companion returns for one resource. An *entry* reports one resource, in the form in which modules report their own.
 """
 
 from __future__ import annotations
@@ -28,13 +31,15 @@ from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Mapping, Sequence
+    from collections.abc import Awaitable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call
     from pyplay.planning.record.protocol import Finding
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.source.shapes import ModuleOptions, Result
+
+    _Entry = dict[str, Any]
 
 _MAX_COUNT = 1000  # the most new resources that a plan lists for one call
 
@@ -55,7 +60,11 @@ class _ProbeError(Exception):
 
 
 class CloudCall:
-    """One call of `module`. `args` may hold `IDS` or `CANDIDATES`."""
+    """One call of `module`. `args` may hold one of two pseudo-arguments, which the module never sees.
+
+    `IDS` comes with a recorded call that is repeated, as for a removal. It must act on exactly those resources.
+    `CANDIDATES` comes with a task's call. It keeps those of the recorded "ids" that still fit its arguments.
+    """
 
     def __init__(self, send: Send, module: str, declaration: Declaration, args: ModuleOptions) -> None:
         self._send, self._module, self._kind = send, module, declaration.kind
@@ -64,10 +73,11 @@ class CloudCall:
         self._exact_ids: list[str] = list(args.get(IDS) or ())
         self._candidates: Mapping[str, Sequence[str]] | None = args.get(CANDIDATES)
         self._scope = declaration.cloud_scope(self._args)
-        self._present = not has_any_value(self._args, declaration.absent)
-        self._wanted = self._table.wanted(self._args)
+        self._present = not has_any_value(self._args, declaration.absent)  # false for `state: absent`
+        self._wanted = self._table.wanted(self._args)  # the attributes that the arguments ask for
+        self._name_is_id = not self._table.result  # as for a bucket; such a module needs no check mode
         self._selected: list[str] = []  # the ids that the module is told
-        self._before: dict[str, Any] = {}  # the descriptions, by id
+        self._before: dict[str, Any] = {}  # the descriptions from before the call, by id
         self._last_read: Finding | None = None
 
     async def run(self, *, check: bool, approved: Call | None, needs_result: bool) -> Finding:
@@ -79,23 +89,35 @@ class CloudCall:
         try:
             predicted = await self._predict(needs_result=needs_result)
         except _ProbeError as error:
+            has_recorded_ids = self._exact_ids or (self._candidates or {}).get("ids")
             # Without its recorded id, the module could make a second resource.
-            if self._exact_ids or (self._candidates or {}).get("ids") or (approved and approved.resources):
+            if has_recorded_ids or (approved and approved.resources):
                 return replace(error.finding, result={**error.finding.result, "changed": False})
             return await self._run_untracked(error.finding)
-        if check or (self._exact_ids and not self._before):
+        if check or self._are_exact_ids_gone():
             return predicted
         if approved is not None:
             if _summary(approved.resources) != _summary(predicted.resources):
                 return replace(predicted, result={"failed": True, "changed": False}, contradicted=True)
-            if self._table.result and not predicted.result.get("changed"):
-                return predicted
-        finding = await self._carry_out(predicted)
-        has_made = any(each.changes and each.after is not None for each in finding.resources)
-        if has_made and self._table.place and (place := await self.place()):
-            resources = (replace(each, kept={**each.kept, PLACE: place}) for each in finding.resources)
-            finding = replace(finding, resources=tuple(resources))
+            if not self._name_is_id and not predicted.result.get("changed"):
+                return predicted  # the module's own check mode has found nothing to do
+        finding = await self._with_place(await self._carry_out(predicted))
         return replace(finding, machine=finding.machine or predicted.machine)
+
+    def _are_exact_ids_gone(self) -> bool:
+        """Whether a repeated call has lost all its resources. It must not make others in their place."""
+        return bool(self._exact_ids) and not self._before
+
+    async def _with_place(self, finding: Finding) -> Finding:
+        """Return `finding` with the account and region noted in its resources, if it has created or updated one.
+
+        With the credentials of another account, a resource would later seem to be gone. The note exposes that.
+        """
+        has_written = any(resource.changes and resource.after is not None for resource in finding.resources)
+        if has_written and self._table.place and (place := await self.place()):
+            resources = (replace(resource, kept={**resource.kept, PLACE: place}) for resource in finding.resources)
+            return replace(finding, resources=tuple(resources))
+        return finding
 
     async def place(self) -> str:
         """Return a digest of the account and region to which the call leads, or "" if the cloud does not tell."""
@@ -114,6 +136,7 @@ class CloudCall:
         return finding
 
     async def _probe(self, module: str, args: ModuleOptions) -> Finding:
+        """Call `module` in check mode. Raises _ProbeError if it fails or is skipped."""
         finding = await self._send(module, args)
         if finding.result.get("failed") or finding.result.get("skipped"):
             raise _ProbeError(replace(finding, result={**finding.result, "failed": True, "skipped": False}))
@@ -125,63 +148,104 @@ class CloudCall:
             return {}
         table = self._table
         self._last_read = await self._probe(table.read, table.reading(self._args, ids))
-        found = value_at(self._last_read.result, table.found)
-        by_id = {"".join(texts_at(each, table.id)): each for each in found} if is_list(found) else {}
-        return {name: by_id[name] for name in ids if name in by_id}
+        descriptions = value_at(self._last_read.result, table.found)
+        if not is_list(descriptions):
+            return {}
+        by_id = {"".join(texts_at(description, table.id)): description for description in descriptions}
+        return {cloud_id: by_id[cloud_id] for cloud_id in ids if cloud_id in by_id}
+
+    # -- predicting the call -------------------------------------------------------------------------------------
 
     async def _predict(self, *, needs_result: bool) -> Finding:
         """Find the resources, and return what the call would do to them."""
-        table, candidates = self._table, self._candidates or {}
-        named = [] if table.result else texts_at(self._args, table.name)
-        self._before = await self._read(self._exact_ids or named or candidates.get("ids", ()))
+        named_ids = texts_at(self._args, self._table.name) if self._name_is_id else []
+        await self._select(self._exact_ids or named_ids or (self._candidates or {}).get("ids", ()))
+        gone = [self._entry(cloud_id, None, None) for cloud_id in self._exact_ids if cloud_id not in self._before]
+        if self._last_read is not None:
+            if self._are_exact_ids_gone():
+                return self._with_entries(replace(self._last_read, result={"changed": False}), gone)
+            if named_ids:
+                return self._predict_from_fields(self._last_read, named_ids[0], needs_result=needs_result)
+        return await self._predict_in_check_mode(gone)
+
+    async def _select(self, ids: Sequence[str]) -> None:
+        """Read the resources with these `ids`, and choose those on which the module is to act."""
+        table = self._table
+        self._before = await self._read(ids)
         if not self._exact_ids:
-            usable = [name for name, each in self._before.items() if table.can_become(each, self._args)]
-            self._before = {name: self._before[name] for name in (usable if table.count else usable[:1])}
+            # A resource is of no use if the task asks for a value that no update can give it.
+            usable = [cloud_id for cloud_id in self._before if table.can_become(self._before[cloud_id], self._args)]
+            if not table.count:  # without an option such as `exact_count`, a call has one resource
+                usable = usable[:1]
+            self._before = {cloud_id: self._before[cloud_id] for cloud_id in usable}
         self._selected = list(self._before)
-        gone = [self._entry(name, None, None) for name in self._exact_ids if name not in self._before]
-        if self._last_read is not None and gone and not self._before:
-            return self._with_entries(replace(self._last_read, result={"changed": False}), gone)
-        if self._last_read is not None and named:
-            return self._predict_from_fields(self._last_read, named[0], needs_result=needs_result)
-        dry = await self._probe(self._module, table.selecting(self._args, self._selected))
-        found = texts_at(dry.result, table.result)
-        if not self._selected:
-            self._before = await self._read([name for name in found if name not in candidates.get("taken", ())])
-        new = self._new_names() if dry.result.get("changed") or found else []
-        changed = dry.result["changed"] = bool(dry.result.get("changed") or new)
-        all_if_changed = list(self._before) if changed else []
-        removed = texts_at(dry.result, table.removed) if self._present else all_if_changed
-        # If several resources are managed, the module does not say which of them change.
-        explained = new or removed or any(self._state(each) != self._wanted for each in self._before.values())
-        entries = [*gone, *(self._entry(name, None, self._wanted) for name in new)]
-        for name, each in self._before.items():
-            state = self._wanted if changed else self._state(each)
-            after = None if name in removed else state
-            entries.append(self._entry(name, each, after, changes=changed and not explained))
-        if self._candidates is None and not self._exact_ids and not new:
+
+    async def _predict_in_check_mode(self, gone: Sequence[_Entry]) -> Finding:
+        """Let the module predict its call. `gone` has the entries of the recorded ids that no longer exist."""
+        table = self._table
+        dry_run = await self._probe(self._module, table.selecting(self._args, self._selected))
+        matched_ids = texts_at(dry_run.result, table.result)
+        if not self._selected:  # the module has searched by itself, and may have found another task's resource
+            taken_ids = (self._candidates or {}).get("taken", ())
+            self._before = await self._read([cloud_id for cloud_id in matched_ids if cloud_id not in taken_ids])
+
+        new_names = self._new_names() if dry_run.result.get("changed") or matched_ids else []
+        changed = dry_run.result["changed"] = bool(dry_run.result.get("changed") or new_names)
+        if self._present:
+            removed_ids = texts_at(dry_run.result, table.removed)  # as when `exact_count` is lowered
+        else:
+            removed_ids = list(self._before) if changed else []
+        only_updates = changed and not (new_names or removed_ids)
+
+        entries = [*gone, *(self._entry(name, None, self._wanted) for name in new_names)]
+        entries += self._predict_existing(removed_ids, changed=changed, only_updates=only_updates)
+        if self._candidates is None and not self._exact_ids and not new_names:
             # This tells the recovery of an interrupted apply that nothing exists under the provisional name.
             entries.append(self._entry(self._provisional_name(1), None, None) | {"change": "read"})
-        if self._candidates is not None and changed and not (new or removed):
-            dry.result[CERTAIN] = table.result.partition("|")[0]
-        return self._with_entries(dry, entries)
+        if self._candidates is not None and only_updates:
+            # An update keeps the ids, so the plan can give them to the tasks that read this result.
+            dry_run.result[CERTAIN] = table.result.partition("|")[0]  # `a|b` names alternative paths
+        return self._with_entries(dry_run, entries)
+
+    def _predict_existing(self, removed_ids: Sequence[str], *, changed: bool, only_updates: bool) -> Iterator[_Entry]:
+        """Yield the predicted entries of the resources that exist already."""
+        # The module does not say which resources it updates. If no attribute shows that either, all of them count.
+        updates_all = only_updates and all(self._state(each) == self._wanted for each in self._before.values())
+        for cloud_id, description in self._before.items():
+            if cloud_id in removed_ids:
+                after = None
+            elif changed:
+                after = self._wanted
+            else:
+                after = self._state(description)
+            yield self._entry(cloud_id, description, after, changes=updates_all)
 
     def _predict_from_fields(self, read: Finding, name: str, *, needs_result: bool) -> Finding:
-        """Predict the call of a module without check mode. What the fields cannot show counts as an action."""
+        """Predict the call of a module without check mode, by comparing its arguments with the description.
+
+        The call also counts as changed if it has options that no description shows, or if its result is needed.
+        """
         entry = self._entry(name, self._before.get(name), self._wanted if self._present else None)
-        is_unknown = self._present and (needs_result or not self._table.is_predictable(self._args))
-        return self._with_entries(replace(read, result={"changed": entry["change"] != "none" or is_unknown}), [entry])
+        must_run = self._present and (needs_result or not self._table.is_predictable(self._args))
+        changed = entry["change"] != "none" or must_run
+        return self._with_entries(replace(read, result={"changed": changed}), [entry])
 
     def _count(self) -> int:
+        """Return how many resources the task asks for, and at least 1."""
         count = "".join(texts_at(self._args, self._table.count))
         return max(int(count), 1) if count.isdecimal() else 1
 
     def _new_names(self) -> list[str]:
+        """Return a provisional name for each resource that is missing to reach that count."""
         numbers = range(len(self._before) + 1, min(self._count(), _MAX_COUNT) + 1)
         return list(map(self._provisional_name, numbers)) if self._present else []
 
     def _provisional_name(self, number: int) -> str:
         """Return the identity under which a plan lists a resource that has no id yet."""
-        return f"{self._table.name_in(self._args)} (new{f' {number}' if number > 1 else ''})".lstrip()
+        suffix = f"(new {number})" if number > 1 else "(new)"
+        return f"{self._table.name_in(self._args)} {suffix}".lstrip()
+
+    # -- making the call -----------------------------------------------------------------------------------------
 
     async def _carry_out(self, predicted: Finding) -> Finding:
         """Make the real call, and return it with what it has done to each resource."""
@@ -190,40 +254,63 @@ class CloudCall:
             # A call that both updates and creates may return only the ids that it was told.
             await self._send(self._module, {**args, table.count: len(self._selected)}, real=True)
         finding = await self._send(self._module, args, real=True)
-        result = finding.result
-        if "ansible_job_id" in result:
+        if "ansible_job_id" in finding.result:  # an async job, whose outcome is not known yet
             return finding
-        returned = texts_at(result, table.result) if table.result else texts_at(self._args, table.name)
-        ids = list(dict.fromkeys((*self._before, *returned)))
-        may_create = any(each.change is Change.CREATE for each in predicted.resources)
-        changed = bool(result.get("changed"))
+        may_create = any(resource.change is Change.CREATE for resource in predicted.resources)
+        entries = await self._entries_after(finding.result, may_create=may_create)
+        remaining_ids = [entry["id"] for entry in entries if entry["after"] is not None]
+        return replace(self._with_entries(finding, entries), ids=tuple(remaining_ids or self._before))
+
+    async def _entries_after(self, result: Result, *, may_create: bool) -> list[_Entry]:
+        """Return the entries for the real call's `result`. A new id counts as created only if `may_create` is set."""
+        table, changed, failed = self._table, result.get("changed"), result.get("failed")
+        returned_ids = texts_at(self._args, table.name) if self._name_is_id else texts_at(result, table.result)
+        ids = list(dict.fromkeys((*self._before, *returned_ids)))
         try:
-            now = await self._read(ids) if changed or result.get("failed") else self._before
+            now = await self._read(ids) if changed or failed else self._before
         except _ProbeError:
             now = {}
-        if changed and not result.get("failed"):  # a cloud may take a while to show a change
-            removed = texts_at(result, table.removed) if self._present else ids
-            expected = [name for name in ids if name not in removed and (table.result or name in now or self._before)]
-            after = {name: self._state(now[name]) if name in now else self._wanted for name in expected}
+        if changed and not failed:
+            removed_ids = texts_at(result, table.removed) if self._present else ids
+            after = self._states_after_change([cloud_id for cloud_id in ids if cloud_id not in removed_ids], now)
         else:
-            after = {name: self._state(now.get(name, each)) for name, each in self._before.items()}
+            after = {cloud_id: self._state(now.get(cloud_id, old)) for cloud_id, old in self._before.items()}
         entries = [
-            self._entry(name, self._before.get(name), after.get(name), now=now.get(name))
-            for name in ids
-            if name in self._before or (may_create and name in after)
+            self._entry(cloud_id, self._before.get(cloud_id), after.get(cloud_id), now=now.get(cloud_id))
+            for cloud_id in ids
+            if cloud_id in self._before or (may_create and cloud_id in after)
         ]
-        if changed and all(entry["change"] == "none" for entry in entries):
-            entries = [entry | {"change": "update"} for entry in entries]
-        remaining = [entry["id"] for entry in entries if entry["after"] is not None]
-        return replace(self._with_entries(finding, entries), ids=tuple(remaining or self._before))
+        if changed and all(entry["change"] == "none" for entry in entries):  # no attribute shows what has changed
+            return [entry | {"change": "update"} for entry in entries]
+        return entries
+
+    def _states_after_change(self, ids: Sequence[str], descriptions: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+        """Return the attributes of the resources `ids` after a successful change.
+
+        A cloud may take a while to show a change, so a resource without a description is taken to be as wanted. That
+        needs some sign that it exists: the module has returned its id, or it was there before.
+        """
+        states: dict[str, dict[str, Any]] = {}
+        for cloud_id in ids:
+            if cloud_id in descriptions:
+                states[cloud_id] = self._state(descriptions[cloud_id])
+            elif not self._name_is_id or self._before:
+                states[cloud_id] = self._wanted
+        return states
+
+    # -- reporting resources -------------------------------------------------------------------------------------
 
     def _state(self, description: Any) -> dict[str, Any]:
+        """Return the described resource's values for the attributes that the task sets."""
         return self._table.actual(description, self._args)
 
     def _entry(
         self, name: str, description: Any, after: Attributes | None, *, changes: bool = False, now: Any = None
-    ) -> dict[str, Any]:
-        """Return the entry of a resource. `description` is from before the call, and `now` from after it."""
+    ) -> _Entry:
+        """Return the entry of a resource. `description` is from before the call, and `now` from after it.
+
+        `changes` makes it an update even if its attributes stay the same.
+        """
         before = None if description is None else self._state(description)
         if before is None:
             change = "none" if after is None else "create"
@@ -231,15 +318,22 @@ class CloudCall:
             change = "remove"
         else:
             change = "update" if changes or before != after else "none"
-        needs = [
-            [kind, each] for kind, path in self._table.needs.items() for each in texts_at(now or description, path)
-        ]
+        needs: list[list[str]] = []  # what it depends on, such as the subnet of an instance
+        for kind, path in self._table.needs.items():
+            needs += ([kind, needed_id] for needed_id in texts_at(now or description, path))
         return {
-            "kind": self._kind, "id": name, "endpoint": self._scope, "change": change, "before": before, "after": after,
-            "needs": needs, "opaque": change in ("create", "remove"),
-        }  # fmt: skip
+            "kind": self._kind,
+            "id": name,
+            "endpoint": self._scope,
+            "change": change,
+            "before": before,
+            "after": after,
+            "needs": needs,
+            "opaque": change in ("create", "remove"),  # it may have further effects, which are unknown
+        }
 
-    def _with_entries(self, finding: Finding, entries: list[dict[str, Any]]) -> Finding:
+    def _with_entries(self, finding: Finding, entries: list[_Entry]) -> Finding:
+        """Return `finding` with `entries` as its resources. An invalid entry fails the call."""
         try:
             resources = resources_of(entries)
         except BadEntryError as error:
@@ -249,4 +343,5 @@ class CloudCall:
 
 
 def _summary(resources: Sequence[Resource]) -> dict[Any, Any]:
+    """Return what must be the same in the approved plan and now: each resource's change and its state before."""
     return {each.id: (each.change, each.before) for each in resources if each.change is not Change.READ}

@@ -9,7 +9,14 @@ because a prune uses a record only to find the sources that have vanished. It fo
 and includes in its own plan (see `remove.open_tasks`).
 
 Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
-a claim by `Claim.order`, which holds no secret and survives moves.
+a claim by `Claim.order`, a number that holds no secret and survives moves. There are three kinds of document:
+
+    RENEWALS  the records of one playbook on one machine; each has a "run", "checkout", "host" and its "claims",
+              and the names of its "reads" and "tasks"
+    READS     a set of reads, named by its digest, so that hosts and runs share it
+    TASKS     the tasks that the project had, named likewise
+
+`Renewals` writes them during a run, and `ReadRecords` reads them for a prune.
 """
 
 from __future__ import annotations
@@ -44,6 +51,8 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.run.project import Project
 
+_ALL_HOSTS = ""  # in place of a host's name
+
 
 class ReadRecord(NamedTuple):
     """What one run read for one host.
@@ -63,6 +72,13 @@ class ReadRecord(NamedTuple):
     tasks: frozenset[str]
 
 
+class _HostReads(NamedTuple):
+    """The reads that may have decided something for one host."""
+
+    of_tasks: frozenset[TaskReads]
+    of_controller: frozenset[Read]
+
+
 def task_digest(task: Task) -> str:
     """Return what identifies `task`. Its address is not enough: unnamed tasks inherit those of deleted ones."""
     subjects = [task.args.get(option) for option in ("dest", "path", "name")]
@@ -76,29 +92,60 @@ def portable(read: Read, project: Project, root: str) -> Read:
     def relative(text: str) -> str:
         if text and text == project.extra_vars_files.get("playset_parameters"):
             return "@(the playset's variables)"  # each sync writes them to a new temporary file
-        if text.startswith("@"):
+        if text.startswith("@"):  # as in `-e @vars.yml`
             return "@" + relative(inputs.abspath(text[1:]))
         path = os.path.relpath(text, root) if text.startswith("/") else text
-        return project.secrets.mask(text if path.startswith("../../") else path)
+        is_far_outside = path.startswith("../../")
+        return project.secrets.mask(text if is_far_outside else path)
 
     group = {read_log.GROUP: read.name, read_log.MEMBERSHIP: read.source}.get(read.kind)
     if group in project.inventory.unfilled:
-        read = read._replace(source="")  # it counts as missing, see `remove.vanished`
+        # An inventory script has listed no hosts in the group. It counts as missing, see `remove.vanished`.
+        read = read._replace(source="")
     if read.source == read_log.EXTRA_VARS:
         return read._replace(source=read.source + relative(project.extra_vars_files.get(read.name, "")))
-    return Read(read.kind, relative(read.name), read.source if read.source[:1] == "(" else relative(read.source))
+    is_label = read.source.startswith("(")  # such as "(fact)", and so no path
+    return Read(read.kind, relative(read.name), read.source if is_label else relative(read.source))
 
 
 def project_reads(project: Project) -> Iterator[Read]:
     """Yield the reads that have decided which tasks the project has."""
     yield from project.reads.parts.get(("imports",), ())
     for role in project.loader.roles.values():
+        if role.entry != "main":  # it was loaded with `tasks_from`
+            continue
         has_tasks = any(task.origin.path.startswith(f"{role.path}/tasks/") for task in tasks_of(role.tasks))
         # A role loads without these files, as it does before its submodule is checked out.
-        for directory, content in (("tasks", has_tasks), ("meta", role.dependencies)):
-            path = f"{role.path}/{directory}/main*"
-            if role.entry == "main":
-                yield Read(read_log.ROLE_FILE, f"{directory}/main.yml of the role {role.name}", path if content else "")
+        for directory, has_content in {"tasks": has_tasks, "meta": bool(role.dependencies)}.items():
+            source = f"{role.path}/{directory}/main*" if has_content else ""
+            yield Read(read_log.ROLE_FILE, f"{directory}/main.yml of the role {role.name}", source)
+
+
+class _SharedDocuments:
+    """The READS and TASKS documents that one transaction refers to."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger = ledger
+        self._documents: dict[tuple[str, str], Document] = {}  # by kind and name
+
+    def add(self, kind: str, body: Any) -> str:
+        """Add the document with `body`, and return its name."""
+        name = _digest(body)
+        if (kind, name) not in self._documents:
+            self._documents[kind, name] = replace(self._ledger.document(kind, name), body=body)
+        return name
+
+    def add_merged_reads(self, stored_name: str, added_name: str) -> str:
+        """Add a copy of stored reads that also has the sources which have answered in added ones. Return its name."""
+        stored = self._ledger.document(READS, stored_name).body
+        added = self._documents[READS, added_name].body
+        reads = {Read(*fields) for fields in stored["reads"]}
+        reads.update(read for read in added["reads"] if read.source)
+        return self.add(READS, {**stored, "reads": sorted(reads)})
+
+    def unwritten(self) -> list[Document]:
+        """Return the documents that the ledger does not have yet."""
+        return [document for document in self._documents.values() if not document.version]
 
 
 class Renewals:
@@ -107,17 +154,20 @@ class Renewals:
     def __init__(self, project: Project, ledger: Ledger, stack: str, run: str, checkout: Checkout) -> None:
         self._project, self._ledger, self._stack, self._run, self._checkout = project, ledger, stack, run, checkout
         self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
-        self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host; "" stands for all hosts
+        self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
         self._renewed: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
 
     def add(self, task: Task, result: TaskResult) -> None:
         """Collect the reads and claims of `result`."""
         reads, notes = reads_of(result), notes_of(result)
         affects_others = task.run_once or task.delegate_facts or traits_of(task.resolved_action).regroups
-        self._reads["" if affects_others else result.host].add(self._distinct.setdefault(reads, reads))
-        for report in notes.reports if notes else ():
+        host = _ALL_HOSTS if affects_others else result.host
+        self._reads[host].add(self._distinct.setdefault(reads, reads))
+        if notes is None:
+            return
+        for report in notes.reports:
             self._renewed[report.key.scope].add(hash((report.key, report.claim.claimant)))
-        for key, claimant in notes.confirmed if notes else ():
+        for key, claimant in notes.confirmed:  # claims that the ledger holds already
             self._renewed[key.scope].add(hash((key, claimant)))
 
     def write(self) -> None:
@@ -125,95 +175,94 @@ class Renewals:
         update(self._ledger, self._transaction)
 
     def _transaction(self) -> Transaction:
-        shared: dict[tuple[str, str], Document] = {}
+        shared = _SharedDocuments(self._ledger)
+        task_digests = {task_digest(task) for task in self._project.loader.tasks.values()}
+        tasks_name = shared.add(TASKS, sorted(task_digests))
+        of_this_run = {"run": self._run, "checkout": self._checkout._replace(root=""), "tasks": tasks_name}
 
-        def store(kind: str, body: Any) -> str:
-            """Return the name of the document with `body`. That is its digest, so hosts and runs share equal ones."""
-            if (kind, name := _digest(body)) not in shared:
-                shared[kind, name] = replace(self._ledger.document(kind, name), body=body)
-            return name
-
-        tasks = store(TASKS, sorted(set(map(task_digest, self._project.loader.tasks.values()))))
-        common = {"run": self._run, "checkout": self._checkout._replace(root=""), "tasks": tasks}
+        # Most hosts have read the same, so each distinct document is made only once.
+        add_merged_reads = cache(shared.add_merged_reads)
 
         @cache
-        def stored(reads: tuple[frozenset[TaskReads], frozenset[Read]]) -> str:
-            return store(READS, self._body(*reads))
-
-        @cache
-        def extended(older: str, newer: str) -> str:
-            return store(READS, _with_sources(self._ledger.document(READS, older).body, shared[READS, newer].body))
+        def add_reads(reads: _HostReads) -> str:
+            return shared.add(READS, self._document_body(reads))
 
         transaction = Transaction()
         for scope in self._ledger.scopes(self._stack):
             document = self._ledger.document(RENEWALS, dumps([self._stack, scope]))
-            older, renewed = self._split(scope, document.body or [])
-            records = [
-                {**record, "reads": extended(record["reads"], stored(self._reads_for(record["host"])))}
-                for record in older
-            ]
-            for host, claims in renewed.items():
-                records.append({**common, "host": host, "reads": stored(self._reads_for(host)), "claims": claims})
-            if records != (document.body or []):
+            stored_records: list[Any] = document.body or []
+            older_records, renewed_claims = self._take_out_renewed(scope, stored_records)
+            records: list[Any] = []
+            # A claim that is not renewed may still be wanted, by a task that has moved into a role or got another
+            # condition. So its record gains the sources of this run.
+            for record in older_records:
+                reads_name = add_reads(self._reads_for(record["host"]))
+                records.append({**record, "reads": add_merged_reads(record["reads"], reads_name)})
+            for host, claims in renewed_claims.items():
+                reads_name = add_reads(self._reads_for(host))
+                records.append({**of_this_run, "host": host, "reads": reads_name, "claims": claims})
+            if records != stored_records:
                 transaction.put.append(replace(document, body=records))
-        transaction.put.extend(document for document in shared.values() if not document.version)
+        transaction.put.extend(shared.unwritten())
         return transaction
 
-    def _split(self, scope: str, records: list[Any]) -> tuple[list[Any], Mapping[str, list[int]]]:
+    def _take_out_renewed(self, scope: str, records: list[Any]) -> tuple[list[Any], Mapping[str, list[int]]]:
         """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
         if scope not in self._renewed:
             return records, {}
-        recorded = {order for record in records for order in record["claims"]}
-        others, renewed = set[int](), defaultdict[str, list[int]](list)
+        with_record = {order for record in records for order in record["claims"]}
+        renewed = defaultdict[str, list[int]](list)
+        not_renewed = set[int]()
         for entry in self._ledger.entries(scope).values():
-            is_partial = _has_unasked_groups(entry)
+            has_unasked_groups = _has_unasked_groups(entry)
             for claim in entry.claims:
-                is_renewed = hash((entry.key, claim.claimant)) in self._renewed[scope]
-                if is_renewed and not (is_partial and claim.order in recorded):
+                was_asked_for = hash((entry.key, claim.claimant)) in self._renewed[scope]
+                needs_older_record = has_unasked_groups and claim.order in with_record
+                if was_asked_for and not needs_older_record:
                     renewed[claim.host].append(claim.order)
                 else:
-                    others.add(claim.order)
-        older = ({**record, "claims": sorted(others.intersection(record["claims"]))} for record in records)
-        return [record for record in older if record["claims"]], renewed
+                    not_renewed.add(claim.order)
+        remaining = ({**record, "claims": sorted(not_renewed.intersection(record["claims"]))} for record in records)
+        return [record for record in remaining if record["claims"]], renewed
 
     @cached_property
     def _controller_reads(self) -> Mapping[str, set[Read]]:
-        """What the controller has read, by host. "" stands for all hosts."""
+        """What the controller has read, by host or under _ALL_HOSTS."""
         project, reads = self._project, defaultdict[str, set[Read]](set)
-        reads[""].update(project_reads(project))
-        reads[""].update(Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
+        reads[_ALL_HOSTS].update(project_reads(project))
+        extra_vars_files = (text for text in project.request.extra_vars if text.startswith("@"))
+        reads[_ALL_HOSTS].update(Read(read_log.OPTION, text) for text in extra_vars_files)
         for part, logged in project.reads.parts.items():
-            reads[part[2] if part[0] in ("vars_files", "meta") else ""] |= logged
+            match part:
+                case ("vars_files" | "meta", _, host):
+                    reads[host] |= logged
+                case _:
+                    reads[_ALL_HOSTS] |= logged
         return reads
 
-    def _reads_for(self, host: str) -> tuple[frozenset[TaskReads], frozenset[Read]]:
-        """Return the reads of tasks, and those of the controller, that may have decided something for `host`."""
-        own = self._reads[""] | self._reads[host]
-        hosts = {"", host, *(read.name for each in own for read in each.all if read.kind == read_log.HOST)}
-        return (
-            frozenset(each for name in hosts for each in self._reads[name]),
-            frozenset(read for name in hosts for read in self._controller_reads[name]),
+    def _reads_for(self, host: str) -> _HostReads:
+        """Return the reads of `host`, and those of the hosts whose `hostvars` it has read."""
+        hosts = {_ALL_HOSTS, host}
+        for task_reads in self._reads[_ALL_HOSTS] | self._reads[host]:
+            hosts.update(read.name for read in task_reads.all if read.kind == read_log.HOST)
+        return _HostReads(
+            of_tasks=frozenset(task_reads for name in hosts for task_reads in self._reads[name]),
+            of_controller=frozenset(read for name in hosts for read in self._controller_reads[name]),
         )
 
-    def _body(self, of_tasks: Iterable[TaskReads], of_controller: frozenset[Read]) -> dict[str, Any]:
+    def _document_body(self, host_reads: _HostReads) -> dict[str, Any]:
+        """Return the body of a READS document. `ReadRecord` describes its two keys."""
         project, root = self._project, self._checkout.root
-        reads = filter(_is_stored, of_controller.union(*(each.all for each in of_tasks)))
-        conditions = {
-            (digest, *portable(read, project, root))
-            for each in of_tasks
-            for digest, read in each.conditions
-            if read.kind == read_log.STATE or read.source in (read_log.TASK, read_log.FACT)
-        }
-        return {"reads": sorted({portable(read, project, root) for read in reads}), "conditions": sorted(conditions)}
-
-
-def _with_sources(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the stored reads `older`, with the sources that have answered in `newer`.
-
-    A claim that is not renewed may still be wanted, by a task that has moved into a role or got another condition.
-    """
-    reads = {*map(Read._make, older["reads"]), *(read for read in newer["reads"] if read.source)}
-    return {**older, "reads": sorted(reads)}
+        reads = set(host_reads.of_controller)
+        conditions = set[tuple[str, ...]]()
+        for task_reads in host_reads.of_tasks:
+            reads |= task_reads.all
+            for condition_digest, read in task_reads.conditions:
+                may_be_state = read.kind == read_log.STATE or read.source in (read_log.TASK, read_log.FACT)
+                if may_be_state:
+                    conditions.add((condition_digest, *portable(read, project, root)))
+        stored_reads = {portable(read, project, root) for read in reads if _is_stored(read)}
+        return {"reads": sorted(stored_reads), "conditions": sorted(conditions)}
 
 
 def _is_stored(read: Read) -> bool:
@@ -267,7 +316,9 @@ class ReadRecords:
 
 
 def _by_claim(documents: Iterable[Document]) -> dict[int, Any]:
-    records = sorted((record for each in documents for record in each.body or ()), key=lambda record: record["run"])
+    """Return the newest record of each claim in the RENEWALS `documents`, by `Claim.order`."""
+    records = [record for document in documents for record in document.body or ()]
+    records.sort(key=lambda record: record["run"])
     return {order: record for record in records for order in record["claims"]}
 
 

@@ -5,6 +5,10 @@ one loop item are then summarized as a `Step`, which is returned with the task's
 
 `ItemRecorder` does that for one item, and `TaskRecorder` collects the steps of a task. They decide nothing: a plan or
 an apply passes in the function that makes each call, and so adds its predictions or checks.
+
+The recorders hook into an item's run through `ItemParts`, which are middleware around the item and its calls. With
+*look-ahead*, a worker starts an item before the previous one has ended, and may have to start it again. In this file,
+`str.__str__` turns a string from YAML, which carries its origin, into plain data that can be stored.
 """
 
 from __future__ import annotations
@@ -87,7 +91,8 @@ def replay_key_name(task: Task, host: str, item: int | None) -> tuple[Any, ...]:
     Under its replay key, a plan stores what the item reads on the controller, such as lookup results. The apply uses
     the same key to replay those reads. Under `run_once`, the key does not depend on the host.
     """
-    return "" if task.run_once is True else host, task.address, item
+    owner = "" if task.run_once is True else host
+    return owner, task.address, item
 
 
 def _replay_key(run: TaskRun | ItemRun, item: int | None) -> ReplayKey:
@@ -115,14 +120,17 @@ class ItemRecorder:
         self.claimant = claimant or Claimant(item)
         self.calls: list[Call] = []
         self.job: Check | None = None
-        self.is_check_mode = self.detached = self.only_shown = self.tainted = False
+        self.is_check_mode = False
+        self.detached = False
+        self.only_shown = False
+        self.tainted = False  # whether the next apply must replace the item's resources, after a failure
         self._cut_off = False  # the last call got no answer, so it may or may not have changed the host
         self.rules: dict[str, Any] = {}
         self.replacement: Replacement | None = None
         self.steps_before: tuple[Step, ...] = ()
         self.steps_after: tuple[Step, ...] = ()
         self.identified_machine = ""
-        self._environment: Mapping[str, str] = {}
+        self._environment: Mapping[str, str] = {}  # the task's rendered `environment`
         self._machines: dict[str, str] = {}  # a cache by target host, which changes once `delegate_to` is rendered
 
     def parts(self) -> ItemParts:
@@ -176,19 +184,13 @@ class ItemRecorder:
     def step(self, verdict: Verdict, **fields: Any) -> Step:
         """Return a step for the item as it is now, with these additional `fields`."""
         item, task, machine = self.item, self.item.task, self.machine()
-        key, route = self.claimant.key(), self.claimant.route
+        key = self.claimant.key()
         fields.setdefault("calls", tuple(self.calls))
         fields.setdefault("replacement", self.replacement)
-        if self.only_shown:
-            fields["secret"] = True  # skips the search for secrets
-        elif self.ledger_view is not None and any(call.resources for call in fields["calls"]):
-            fields["secret"] = holds_secret([task.address, task.label, key, route], item.base.environment.secrets)
-            fields |= self._title_and_notifications()
-        elif self.ledger_view is not None and any(status.state is CallState.BROKEN_OFF for status in item.sent):
-            fields |= self._title_and_notifications()  # its handlers stay pending
+        fields |= self._ledger_fields(key, fields["calls"])
         return Step(
             arguments=to_stored(item.arguments),
-            route=route,
+            route=self.claimant.route,
             cut_off=self._cut_off,
             detached=self.detached,
             unexpected_facts=tuple(sorted(item.unexpected_facts)),
@@ -208,8 +210,22 @@ class ItemRecorder:
             **fields,
         )
 
+    def _ledger_fields(self, key: str, calls: Sequence[Call]) -> dict[str, Any]:
+        """Return the fields that a step needs only if it reaches the ledger. `key` names the loop item."""
+        item, task = self.item, self.item.task
+        if self.only_shown:
+            return {"secret": True}  # the safe value, which saves the search for secrets
+        if self.ledger_view is None:
+            return {}
+        if any(call.resources for call in calls):
+            names = [task.address, task.label, key, self.claimant.route]
+            return {"secret": holds_secret(names, item.base.environment.secrets), **self._title_and_notifications()}
+        if any(status.state is CallState.BROKEN_OFF for status in item.sent):
+            return self._title_and_notifications()  # it may have made a change, so its handlers stay pending
+        return {}
+
     def _title_and_notifications(self) -> dict[str, Any]:
-        """Return the step's `title` and `notify`, as far as they can be rendered and are no secret."""
+        """Return the task's rendered name (`title`) and `notify`, as far as they can be rendered and are no secret."""
         item, task = self.item, self.item.task
         fields: dict[str, Any] = {}
         if is_template(task.name) and not item.outcome.private:
@@ -227,7 +243,8 @@ class ItemRecorder:
 
     def predicted_step(self, call: RemoteCall, probe: Finding) -> Step:
         """Return the step that is predicted by `probe`, the outcome of `call` in check mode."""
-        return self.step(Verdict.CHANGE, calls=(self._for_ledger(_call_of(call, probe), probe, call.options),))
+        predicted_call = self._for_ledger(_call_of(call, probe), probe, call.options)
+        return self.step(Verdict.CHANGE, calls=(predicted_call,))
 
     def machine(self) -> str:
         """Return the name of the machine on which the item runs. For every local connection, that is CONTROLLER."""
@@ -239,6 +256,7 @@ class ItemRecorder:
         return self._machines[target]
 
     def _machine_of(self, target: str) -> str:
+        """Work out the machine from the variables of `target`, for an item whose connection is not known yet."""
         context, task = self.item.context, self.item.task
         try:
             templar = context.variables.templar(target, self.item.play, task)
@@ -259,6 +277,7 @@ class ItemRecorder:
         return options
 
     async def _call(self, _proceed: SendCall, call: RemoteCall) -> Result:
+        """The innermost middleware. It sends the call itself, through `examine`."""
         return await self.call(call)
 
     async def call(self, call: RemoteCall, examiner: Examiner | None = None) -> Result:
@@ -273,20 +292,22 @@ class ItemRecorder:
 
     async def send(self, call: RemoteCall, examiner: Examiner) -> Finding:
         """Make `call` with `examiner`. With a ledger, note where and as whom it ran, and whether it was interrupted."""
-        answer: Callable[[], Finding] | None = call.options.get(KNOWN_FINDING)
+        known_finding: Callable[[], Finding] | None = call.options.get(KNOWN_FINDING)
         if self.ledger_view is None:
-            return answer() if answer else await examiner(call)
+            return known_finding() if known_finding else await examiner(call)
         connection, become = await call.remote.route()
         self.claimant.take_route(connection, become)
         self._environment = call.remote.environment
         if self.ledger_view.records and may_destroy(call.args) and not self.is_check_mode:
             request, protections = self.probe_request(), self.ledger_view.protections
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
+        identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
         try:
-            finding = answer() if answer else await examiner(call._replace(options={**call.options, "identify": True}))
+            finding = known_finding() if known_finding else await examiner(identifying_call)
         except (HostUnreachable, RunnerError, asyncio.CancelledError) as error:
             self._cut_off = True
-            if isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded):
+            has_lost_connection = isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded)
+            if has_lost_connection:  # the call may never have reached the host
                 self.ledger_view.disconnected.add((self.item.host, self.item.task.address))
             raise
         # A failure with raw output means that the module was killed before it could answer.
@@ -297,15 +318,20 @@ class ItemRecorder:
     def record(self, call: RemoteCall, finding: Finding) -> None:
         """Append a finished call to `calls`. Raises RunnerError if the host has reported too much."""
         if finding.resources and not finding.is_as_approved:
+            # Each host has a quota, so that its reports cannot use up the controller's memory.
             self.item.context.quota_of(self.item.host).keep(cost_of_keeping(finding.resources))
-        made = _call_of(call, finding)
-        if call.name == JOB_STATUS and self.job is not None:  # the outcome belongs to the call that started the job
+        recorded = _call_of(call, finding)
+        polls_job = call.name == JOB_STATUS
+        if polls_job and self.job is not None:
             if not finding.result.get("finished"):
                 return
-            made = replace(self.calls.pop(), changed=made.changed, failed=made.failed, resources=made.resources)
+            # The outcome of an async job belongs to the call that started it.
+            start = self.calls.pop()
+            recorded = replace(start, changed=recorded.changed, failed=recorded.failed, resources=recorded.resources)
         else:
-            self.job = finding.check if call.name != JOB_STATUS and "ansible_job_id" in finding.result else None
-        self.calls.append(self._for_ledger(made, finding, call.options))
+            starts_job = not polls_job and "ansible_job_id" in finding.result
+            self.job = finding.check if starts_job else None
+        self.calls.append(self._for_ledger(recorded, finding, call.options))
 
     @property
     def resources(self) -> list[Resource]:
@@ -340,23 +366,31 @@ class ItemRecorder:
 
         If the run writes to the ledger and the call was made in check mode, its resources are dropped instead.
         """
-        ledger_view, item, task = self.ledger_view, self.item, self.item.task
-        if ledger_view is None or (self.only_shown and not any(each.changes for each in call.resources)):
+        ledger_view = self.ledger_view
+        if ledger_view is None:
+            return call
+        if self.only_shown and not any(resource.changes for resource in call.resources):
             return call
         if ledger_view.records and (self.is_check_mode or call_options.get("check_mode")):
             return replace(call, resources=())
-        if not call.resources and self.job is None:
+        if not call.resources and self.job is None:  # a job reports its resources only when it ends
             return call
         if ledger_view.records and finding.machine:
             call = replace(call, binding=finding.machine["binding"])
-        declared = (*call.secret, *finding.secret_options) if _is_built_in(task.resolved_action) else None
-        if declared is None and self._environment:
+        return self._with_secrets_marked(call, finding, call_options)
+
+    def _with_secrets_marked(self, call: Call, finding: Finding, call_options: Mapping[str, Any]) -> Call:
+        item, task = self.item, self.item.task
+        declared_secrets = None  # only a built-in module is relied on to declare them all
+        if _is_built_in(task.resolved_action):
+            declared_secrets = (*call.secret, *finding.secret_options)
+        elif self._environment:
             # A third-party module may find its server or credentials there, and a removal must repeat the call.
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
         secrets = item.base.environment.secrets
         secrecy = Secrecy(task.args, secrets, private=item.outcome.private, shows_diff=task.diff is not False)
-        blobs: Mapping[str, bytes | str] = call_options.get("blobs") or {}
-        return secrecy.mark_secrets(call, declared, blobs.get("src"))
+        sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
+        return secrecy.mark_secrets(call, declared_secrets, sent_files.get("src"))
 
 
 def _call_of(call: RemoteCall, finding: Finding) -> Call:
@@ -365,7 +399,8 @@ def _call_of(call: RemoteCall, finding: Finding) -> Call:
     name, args = to_stored(call.name), to_stored(call.args)
     if finding.ids or CANDIDATES in args:
         args = {option: value for option, value in args.items() if option != CANDIDATES}
-        args |= {IDS: sorted(finding.ids)} if finding.ids else {}
+    if finding.ids:
+        args[IDS] = sorted(finding.ids)
     return Call(module=name, args=args, changed=changed, failed=failed, resources=finding.resources)
 
 
@@ -382,7 +417,7 @@ class TaskRecorder:
         self.positions: dict[int, tuple[int, Mapping[str, Any]]] = {}
         if ledger_view is not None:
             ledger_view.protect_prompt_answers(run.play, run.base)
-            ledger_view.lifecycle.tasks[run.task.play_id][run.task] = None
+            ledger_view.lifecycle.task_started(run.task)
 
     def replay_key(self) -> ReplayKey:
         """Return the task's own replay key, under which it must run."""
@@ -397,7 +432,8 @@ class TaskRecorder:
 
     def recorder_of(self, item: ItemRun) -> ItemRecorder:
         """Return a new recorder for `item`."""
-        position, _ = self.positions.setdefault(id(item.item_vars), (len(self.positions), item.item_vars))
+        next_position = len(self.positions)
+        position, _ = self.positions.setdefault(id(item.item_vars), (next_position, item.item_vars))
         return ItemRecorder(item, self._ledger_view, position)
 
     async def run_items(self, hooks: TaskHooks, *, sends_steps: bool = True) -> TaskResult:
@@ -454,7 +490,7 @@ async def check_unprotected(
     A plan normally checks that in advance. This covers plain runs, and the tasks that a plan could not predict.
 
     `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
-    `protections` returns those of a scope, and `request` is that of the probe.
+    `protections` returns those of a machine or service. The call is tried in check mode with `request`.
     """
     task = request.task
     connection, _become = await call.remote.route()

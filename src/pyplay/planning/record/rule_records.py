@@ -3,6 +3,8 @@
 For each loop item, the rules ask whether a resource has `prevent_destroy`, whether its last change failed (it is then
 *tainted*), and what its task managed before. Asking the database each time would be slow, so each machine's entries are
 read once. What this worker's tasks do is added, so a rule that an earlier task has just set holds at once.
+
+A *scope* is the machine or service that has a resource. Unless noted otherwise, the caches are by scope.
 """
 
 from __future__ import annotations
@@ -35,13 +37,14 @@ class RuleRecords:
     def __init__(self, ledger: Ledger, stack: str) -> None:
         self._ledger, self._stack = ledger, stack
         self.history = TriggerHistory()
-        self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, the tasks that have started
-        self._lineages: dict[int, Lineage] = {}
+        self._started: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, as an ordered set
+        self._lineages: dict[int, Lineage] = {}  # by play id
         self._claimed: dict[str, dict[tuple[str, ...], list[LedgerEntry]]] = {}
         self._tainted_or_protected_in = cache(ledger.tainted_or_protected)
         self._protections: dict[str, Protections] = {}
         self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, LedgerEntry]] = {}
+        # The rules of this run's tasks that set `prevent_destroy`. They override those in the ledger.
         self._applied_rules: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
 
     def entries(self, scope: str) -> Mapping[Key, LedgerEntry]:
@@ -63,13 +66,20 @@ class RuleRecords:
             self._protections[scope] = Protections(entries, self._applied_rules[scope], self._stack)
         return self._protections[scope]
 
+    def task_started(self, task: Task) -> None:
+        """Note `task` for `lineage`. A task that is included at run time is not known from its play."""
+        self._started[task.play_id][task] = None
+
     def result_received(self, host: str, steps: Sequence[Step]) -> None:
         """Record the steps of a task."""
         self.history.add(host, steps)
         for step in steps:
-            for key in (key_of(host, step, each) for each in step.managed) if RULE in step.lifecycle else ():
+            if RULE not in step.lifecycle:
+                continue
+            for resource in step.managed:
+                key = key_of(host, step, resource)
                 self._applied_rules[key.scope].setdefault(key, []).append(step.lifecycle)
-                self._protections.pop(key.scope, None)
+                self._protections.pop(key.scope, None)  # they are worked out again with the new rule
 
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[LedgerEntry]:
         """Return the entries of the existing resources that the task at `address` manages.
@@ -86,5 +96,5 @@ class RuleRecords:
 
         if play.id not in self._lineages:
             self._lineages[play.id] = lineage.Lineage(play)
-        self._lineages[play.id].add(self.tasks.pop(play.id, ()))
+        self._lineages[play.id].add(self._started.pop(play.id, ()))
         return self._lineages[play.id]
