@@ -5,6 +5,7 @@ from __future__ import annotations
 import fcntl
 import os
 import resource
+import time
 from contextlib import suppress
 
 USUAL_OPEN_FILES = 1024  # Linux's default; that of macOS is 256
@@ -70,3 +71,20 @@ def path_of_descriptor(descriptor: int) -> str | None:
         with suppress(OSError):
             return os.fsdecode(fcntl.fcntl(descriptor, command, bytes(_MAX_PATH_BYTES)).partition(b"\0")[0])
     return None
+
+
+class BusyClock:
+    """Measures for how long this process has had work to do, as opposed to sleeping or waiting for an answer.
+
+    That is its CPU time. On Linux, the time for which it waits for a core of a loaded machine is added.
+    """
+
+    def __init__(self) -> None:
+        self._statistics: int | None = None
+        with suppress(OSError):
+            self._statistics = os.open("/proc/self/schedstat", os.O_RDONLY)
+
+    def seconds(self) -> float:
+        """Return the total so far."""
+        waited_ns = 0 if self._statistics is None else int(os.pread(self._statistics, 100, 0).split()[1])
+        return time.process_time() + waited_ns / 1e9

@@ -21,11 +21,11 @@ from pyplay.plugins.isolation.channel import Channel, PluginPickler
 from pyplay.plugins.isolation.forking import Parent, attempt
 from pyplay.plugins.tasks.action_call import PluginCall
 from pyplay.plugins.tasks.plugin_code import PluginCode
-from pyplay.plugins.tasks.warm.busy_clock import BusyClock
 from pyplay.plugins.tasks.warm.host_proxy import HostProxy
 from pyplay.plugins.tasks.warm.leftovers import Leftovers
 from pyplay.source import inputs
 from pyplay.startup.fork_safety import cached_property
+from pyplay.startup.portable import BusyClock
 from pyplay.templating.marks import TASK_STATE
 
 if TYPE_CHECKING:
