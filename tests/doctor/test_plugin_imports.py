@@ -1,4 +1,4 @@
-"""`doctor` names the parts of ansible-core that a plugin uses and pyplay lacks."""
+"""`doctor` finds what would keep a plugin from running as intended."""
 
 from __future__ import annotations
 
@@ -22,3 +22,22 @@ def test_an_import_that_pyplay_lacks_is_named(pyplay, code: str, name: str, stat
     })  # fmt: skip
     done = pyplay("doctor", "site.yml")
     assert (done.code, f"probe uses {name}" in done.out) == (status, bool(name)), done.out
+
+
+@pytest.mark.parametrize(("code", "is_valid"), [("print 'hello'", False), ("\N{BOM}print('hello')", True)])
+def test_a_plugin_that_python_cannot_parse_is_a_blocker(pyplay, code, is_valid):
+    pyplay.write({"action_plugins/probe.py": code, "site.yml": "- {hosts: localhost, tasks: [probe: ]}"})
+    done = pyplay("doctor", "site.yml")
+    assert (done.code, "(probe.py, line 1)" in done.out) == ((0, False) if is_valid else (1, True)), done.out
+
+
+def test_a_mistyped_name_among_the_forked_plugins_is_pointed_out(pyplay):
+    pyplay.write({
+        "action_plugins/probe.py": "",
+        "site.yml": "- {hosts: localhost, tasks: [probe: ]}",
+        "ansible.cfg": "[pyplay]\nforked_plugins = all, probe, porbe",
+    })  # fmt: skip
+    out = pyplay("doctor", "site.yml").out
+    assert out.count("uses an action plugin named") == 1
+    assert "named 'porbe'" in out
+    assert "did you mean 'probe'?" in out

@@ -12,6 +12,7 @@ from pyplay.connection.kinds import DEVICE_KINDS
 from pyplay.content.plugin_refusals import diagnose_unsupported
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import AD_HOC, Origin
+from pyplay.diagnostics.suggest import nearest
 from pyplay.doctor import differences
 from pyplay.doctor.findings import Findings
 from pyplay.doctor.plugins import PluginCheck
@@ -68,6 +69,7 @@ class _Examination(Reachable):
         self._checked: set[object] = set()  # template files and mappings of variables
         self._checked_values: dict[int, object] = {}  # by id
         self._folders: dict[str, None] = {}  # where tasks look for templates
+        self._action_names: set[str] = set()  # of the action plugins in use, both resolved and as tasks write them
         self._devices: set[str] = set()
         self._connections: dict[str, str] = {}  # those that variables choose, each with its first host
         project.send_warnings_to(self._findings.add_diagnostic)
@@ -104,7 +106,9 @@ class _Examination(Reachable):
             self._findings.add("difference", differences.DIFFERENCES[name], place)
         for warning in unused_plugins({*project.directories, *(role.path for role in project.loader.roles.values())}):
             project.warn(warning)
-        if not project.request.playbooks:
+        if project.request.playbooks:
+            self._plugins_in_settings()
+        else:
             self._findings.add("not_checked", "tasks and roles, since no playbook was named")
         self._findings.add("not_checked", differences.UNSEEN)
         if portable:
@@ -120,6 +124,20 @@ class _Examination(Reachable):
         for name in (settings.stdout_callback, *settings.callbacks_enabled):  # a run goes on without a callback
             self._plugins.named("callback", name.strip(), settings.config_file, certain=False)
         self._plugins.named("cache", settings.fact_caching, settings.origins.get("fact_caching"))
+
+    def _plugins_in_settings(self) -> None:
+        """Report the names that match no task. A typo in `forked_plugins` would cost a plugin its isolation."""
+        settings = self._project.settings
+        lists = {
+            "forked_plugins": {*settings.forked_plugins} - {"all"},
+            "unforked_plugins": {*settings.unforked_plugins},
+        }
+        for setting, names in lists.items():
+            for name in sorted(names - self._action_names):
+                match = nearest(name, self._action_names)
+                message = f"{setting}: none of the checked tasks uses an action plugin named '{name}'"
+                hint = f"did you mean '{match}'?" if match else "write the name as the tasks do"
+                self._findings.add("setting", message, settings.origins.get(setting), hint)
 
     def _inventory_plugins(self) -> None:
         for source in map(Path, self._project.options.inventory_sources):
@@ -225,6 +243,7 @@ class _Examination(Reachable):
             for path in paths:
                 self._template_file(path, certain=certain)
         if action := self._project.search.action_plugin(task):
+            self._action_names |= {action.name, task.action}
             if refusal := diagnose_unsupported("action", action.name, task.origin):
                 self._findings.add_diagnostic(refusal, certain=certain)
             elif action.path:

@@ -57,11 +57,25 @@ def outside_imports(path: Path, collections: Collections) -> Iterator[Import]:
 
 
 @cache
+def syntax_error(path: Path) -> str:
+    """Return why Python cannot parse the file `path`, with the line, or "" if it can."""
+    try:
+        _parse(path)
+    except (SyntaxError, ValueError) as error:
+        return str(error)
+    return ""
+
+
+def _parse(path: Path) -> ast.Module:
+    with warnings.catch_warnings(action="ignore"):
+        return ast.parse(source_of(path), path.name)
+
+
+@cache
 def _imports(path: Path) -> list[Import]:
     """Return the imports in a file. Reading an attribute of `ansible.constants` counts as importing it."""
     try:
-        with warnings.catch_warnings(action="ignore"):
-            tree = ast.parse(source_of(path))
+        tree = _parse(path)
     except (SyntaxError, ValueError):  # a module in another language
         return []
     imports: list[Import] = []
@@ -97,6 +111,6 @@ def _walk(node: ast.AST, need: Need) -> Iterator[tuple[ast.AST, Need]]:
 def source_of(path: Path) -> str:
     """Return the text of a file, or "" if it cannot be read."""
     try:
-        return path.read_text(errors="replace")
+        return path.read_text("utf-8-sig", errors="replace")
     except OSError:
         return ""

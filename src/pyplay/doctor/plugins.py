@@ -18,7 +18,7 @@ from pyplay.content.plugin_refusals import diagnose_unsupported
 from pyplay.diagnostics.errors import AuthorError, PyplayError
 from pyplay.doctor.differences import DIFFERENCES, SET_FILTERS
 from pyplay.doctor.libraries import missing_libraries
-from pyplay.doctor.plugin_imports import Need, outside_imports
+from pyplay.doctor.plugin_imports import Need, outside_imports, syntax_error
 from pyplay.report.names import has_builtin_reporter
 from pyplay.source.prefixes import short_name
 from pyplay.templating.compiler.codegen import parse_expression
@@ -85,6 +85,9 @@ class PluginCheck:
 
     def imports(self, kind: str, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> bool:
         """Check all that the plugin in the file `path` imports. Return whether it can be loaded."""
+        if error := syntax_error(Path(path)):
+            self._findings.add(_section(certain=certain), f"{subject} is not valid Python: {error}", place)
+            return False
         self.libraries(subject, path, place, certain=certain)
         if path not in self._unavailable:
             self._unavailable[path] = self._unavailable_names(kind, path)
