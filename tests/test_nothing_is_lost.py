@@ -190,7 +190,7 @@ PLACES = [
           "report/atomic_files.py report/reporters/junit.py"),
     Place("PLAYBOOK.retry, the files of --tree, and a cache plugin's entries", AS_ANSIBLE,
           "run/retry_files.py report/reporters/tree.py plugins/api/ansible/plugins/cache/__init__.py "
-          "plugins/api/ansible/plugins/inventory.py"),
+          "plugins/api/ansible/plugins/inventory/__init__.py"),
     Place("cached facts", OURS, "source/json_cache.py", flush_the_fact_cache),
     Place("an installed role or collection, by install", OURS, "content/install.py content/roles.py",
           "test_work_is_kept_and_named_unless_forced"),

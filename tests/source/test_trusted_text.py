@@ -21,7 +21,7 @@ REASONS = {
     "a part or a rewriting of text that the user wrote": {
         "actions/local/set_stats.py": 1, "engine/batch.py": 1, "explain/assignments.py": 1, "engine/render.py": 2, "graph/preview.py": 1,
         "source/splitter.py": 1, "templating/conditional.py": 1, "templating/functions.py": 1, "templating/lazy.py": 1,
-        "plugins/api/ansible/plugins/inventory.py": 1, "variables/magic.py": 1, "tasks/projections.py": 2,
+        "plugins/api/ansible/plugins/inventory/__init__.py": 1, "variables/magic.py": 1, "tasks/projections.py": 2,
     },
     "a constant, a number or the name of a variable": {
         "playset/project.py": 1, "playbook/fields.py": 1, "playbook/taskparse.py": 1,
