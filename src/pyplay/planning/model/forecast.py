@@ -10,7 +10,7 @@ the failure that the apply would have.
 from __future__ import annotations
 
 import posixpath
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.startup.dataclass import dataclass
@@ -59,6 +59,13 @@ REGROUPS = "regroups"
 _MAX_LINKS, _PATH_MAX = 40, 4096  # Linux's limits; link targets come from hosts, and cannot be trusted
 
 
+class _LastChange(NamedTuple):
+    """The latest predicted change of a resource, and the name of the task that makes it."""
+
+    task: str
+    resource: Resource
+
+
 class Forecast:
     """The accumulated effects on one machine.
 
@@ -69,11 +76,11 @@ class Forecast:
         self.first = ""  # the first task that may alter the machine
         self._marks: dict[str, str] = {}
         self._kinds: dict[str, str] = {}
-        self._changed: dict[tuple[str, ResourceId], tuple[str, Resource]] = {}
+        self._changed: dict[tuple[str, ResourceId], _LastChange] = {}  # by endpoint ("" if it has none) and resource
         self._removed: set[str] = set()  # the paths that were removed, even if they have been created again
         self._removed_lines: set[tuple[str, Any]] = set()  # the file and digest of each part that is removed
         self._written: dict[str, str] = {}  # trees end with a slash
-        self._written_below: dict[str, str] = {}
+        self._written_below: dict[str, str] = {}  # by directory: the last task that writes something inside it
 
     @cached_property
     def expected(self) -> Forecast:
@@ -90,14 +97,14 @@ class Forecast:
         for mark in effect.marks:
             self._marks.setdefault(mark, task)
         for resource in effect.resources:
-            self._changed[resource.endpoint, resource.id] = task, resource
+            self._changed[resource.endpoint, resource.id] = _LastChange(task, resource)
             self._kinds[resource.id.kind] = task
             if resource.id.kind == "path" and resource.after is None and resource.before is not None:
                 self._removed.add(resource.id.identity)
             elif resource.id.kind == "part" and resource.before is not None and resource.after is None:
                 self._removed_lines.add(_lines_of(resource))
             elif resource.id.kind == "part" and resource.after is not None:
-                self._removed_lines.discard((_lines_of(resource)[0], resource.after.get("content")))
+                self._removed_lines.discard((resource.id.file, resource.after.get("content")))
         for path in (*effect.paths, *(path for resource in effect.resources for path in resource.writes)):
             self._written[path] = task
             self._written_below.update(dict.fromkeys(_directories_above(path), task))
@@ -137,7 +144,7 @@ class Forecast:
     def changes(self, resource: Resource) -> str:
         """Return a task that changes `resource` itself."""
         earlier = self._changed.get((resource.endpoint, resource.id))
-        return earlier[0] if earlier else ""
+        return earlier.task if earlier else ""
 
     def disturbs(self, resource: Resource) -> str:
         """Return a task that may change `resource`, so that what a probe sees now is out of date."""
@@ -152,7 +159,7 @@ class Forecast:
     def provides(self, needed: ResourceId) -> bool:
         """Whether an earlier task is predicted to create `needed`, which does not exist now."""
         earlier = self._changed.get(("", needed))
-        if earlier is not None and earlier[1].after is not None:
+        if earlier is not None and earlier.resource.after is not None:
             return True
         if needed.kind == "group":  # a new user gets a group of the same name
             return self.provides(ResourceId("user", needed.identity))
@@ -161,9 +168,10 @@ class Forecast:
     def removes(self, needed: ResourceId) -> bool:
         """Whether an earlier task is predicted to remove `needed`."""
         earlier = self._changed.get(("", needed))
-        if earlier is None or earlier[1].after is not None:
+        if earlier is None or earlier.resource.after is not None:
             return False
-        return self._written_below.get(needed.identity + "/", earlier[0]) == earlier[0]
+        # A directory does not count as removed if the last task to write inside it is another one.
+        return self._written_below.get(needed.identity + "/", earlier.task) == earlier.task
 
     def removes_lines(self, part: Resource) -> bool:
         """Whether an earlier task is predicted to remove the lines that `part` has now, under whatever identity."""
@@ -182,7 +190,7 @@ class Forecast:
         """
         prefixes = (value.partition("/")[0] for value in values if isinstance(value, str) and value.startswith("~"))
         users = {prefix: self._changed.get(("", ResourceId("user", prefix[1:]))) for prefix in prefixes}
-        return {prefix: earlier[1].after for prefix, earlier in users.items() if earlier}
+        return {prefix: earlier.resource.after for prefix, earlier in users.items() if earlier}
 
     def along(self, paths: Iterable[str]) -> dict[str, Mapping[str, Any] | None]:
         """Return the predicted attributes of `paths`, their parent directories and their link targets."""
@@ -195,7 +203,7 @@ class Forecast:
                 earlier = self._changed.get(("", ResourceId("path", part)))
                 if earlier is None or part in predicted:
                     continue
-                after = predicted[part] = earlier[1].after
+                after = predicted[part] = earlier.resource.after
                 if after and isinstance(target := after.get("target"), str) and links_left:
                     links_left -= 1
                     pending.append(

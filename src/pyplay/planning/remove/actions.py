@@ -37,7 +37,8 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
             if ON_DESTROY in claim.lifecycle and not claim.implied:
                 claims[*claim.claimant, claim.run] = claim
     for claim in claims.values():
-        actions, first, last = claim.lifecycle[ON_DESTROY], positions[claim.claimant][0], positions[claim.claimant][-1]
+        actions = claim.lifecycle[ON_DESTROY]
+        first, last = positions[claim.claimant][0], positions[claim.claimant][-1]
         if not is_map(actions):
             result[first] = replace(
                 result[first], disposition=Disposition.FAIL, reason="its actions are encrypted with another key"

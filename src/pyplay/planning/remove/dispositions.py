@@ -220,6 +220,7 @@ class _ScopeDecider:
         )
 
     def _is_present(self, name: ResourceId) -> bool:
+        """Whether the plan leaves the resource `name` in existence, or does not mention it."""
         planned = self._wanted.resources.get(name)
         return planned is None or planned.after is not None
 
@@ -237,6 +238,7 @@ class _ScopeDecider:
         ]
 
     def _is_still_implied(self, claim: Claim) -> bool:
+        """Whether `claim` came with a resource that its own stack, or the one being planned, keeps."""
         return any(self.holders.get(name) in ("", claim.stack) for name in claim.along)
 
     def keep_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
@@ -328,7 +330,8 @@ class _ScopeDecider:
 
         If an edit has never had to change anything, the host has no record of which lines belong to it.
         """
-        if not part.identity.partition("#")[2].startswith("edit:"):
+        _file, _, selector = part.identity.partition("#")
+        if not selector.startswith("edit:"):
             return ""
         if (entry := self._entries.get(part)) is None:
             return FUTURE_RUN

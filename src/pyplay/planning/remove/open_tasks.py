@@ -129,7 +129,7 @@ class OpenTasks:
         self._stand_ins: dict[tuple[Task, str], list[OpenTask]] = {}
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._gaps: dict[Evaluation, str] = {}
-        self._name_gaps: dict[Evaluation, str] = {}
+        self._name_gaps: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)  # see `Trace`
         if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
@@ -208,19 +208,21 @@ class OpenTasks:
         """Doubt the variables and groups that `tasks` set. With `may_load`, also those that they do not name."""
         doubts = self._doubts
         for task in tasks:
-            names, row = (*names_set_by(task), *self._trace.variables.get(task, ())), traits_of(task.resolved_action)
+            names = (*names_set_by(task), *self._trace.variables.get(task, ()))
+            traits = traits_of(task.resolved_action)
             doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
-            if row.regroups:
+            if traits.regroups:
                 doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {gap}"
-            if may_load and (row.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
+            if may_load and (traits.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
                 doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {gap}"
 
     def _gap_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
+        """Return the gap of `evaluation`, or "". `doubt_about` says why some reads cannot be relied on."""
         task, reads = evaluation.task, evaluation.reads
         if evaluation.unfinished is not None:
             return _UNFINISHED[evaluation.unfinished]
-        row = traits_of(task.resolved_action)
-        sets_variables = row.layer in ("set_facts", "include_vars") or row.regroups
+        traits = traits_of(task.resolved_action)
+        sets_variables = traits.layer in ("set_facts", "include_vars") or traits.regroups
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
             return self._limit  # another host than usual may have run it
         # Jinja stops at the first false operand of `version and not installed.stat.exists`. The record has the rest.
@@ -239,7 +241,9 @@ class OpenTasks:
 
     def stand_ins(self, host: str) -> Iterator[OpenTask]:
         """Yield a stand-in for each task that is open on `host`, and for the tasks that it may include."""
-        for task, gap, has_run in (each for each in self._with_gaps(host) if each[1]):
+        for task, gap, has_run in self._with_gaps(host):
+            if not gap:
+                continue
             if has_run and task.loop is None and task.kind in _INCLUDES:
                 yield OpenTask(_stand_in(task), gap, is_unread=True, is_settled_inside=True)
                 continue
@@ -257,7 +261,7 @@ class OpenTasks:
             yield from self._stand_ins[task, gap]
 
     def _with_gaps(self, host: str) -> Iterator[tuple[Task, str, bool]]:
-        """Yield each task that is open on `host`, its gap, and whether it has run there."""
+        """Yield each task that may be open on `host`, its gap or "", and whether it has run there."""
         evaluations, plays = self._trace.by_host.get(host, {}), self._plan.hosts.get(host, HostPlan()).plays
         for evaluation in evaluations.values():
             if self._gaps[evaluation] and evaluation.task not in self._loaded.handlers:
@@ -308,7 +312,8 @@ class OpenTasks:
             return None
         try:
             if include.kind is TaskKind.INCLUDE_ROLE:
-                return tasks_of(self._loader.load_role(name, include, **options)[1])
+                _role, blocks = self._loader.load_role(name, include, **options)
+                return tasks_of(blocks)
             return tasks_of(self._loader.load_tasks(name, include))
         except AuthorError:
             return None

@@ -85,7 +85,8 @@ def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -
     """Return `plan` with `orphans` and its replacements. Their removals are probed together, since they interact."""
     project = remover.project
     if not any(plan.replacements) and not any(map(asks_for_replacement, project.loader.tasks.values())):
-        return replace(plan, orphans=_probe_removals(remover, orphans, ())[0])
+        orphans, _ = _probe_removals(remover, orphans, replaced=())
+        return replace(plan, orphans=orphans)
     from pyplay.planning.remove import replacing  # noqa: PLC0415  # few plans replace resources
 
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
@@ -116,7 +117,8 @@ def _probe_removals(
     probed = remover.probe([*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
         probed = tuple(each if kind_of(each.key.kind).is_part else replace(each, diff=None) for each in probed)
-    return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
+    probed_replaced, probed_orphans = probed[: len(replaced)], probed[len(replaced) :]
+    return replace(orphans, removals=tuple(with_actions(probed_orphans))), probed_replaced
 
 
 def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
@@ -128,10 +130,11 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ()), []
     removals, unproven, undecided = list[Removal](), list[Removal](), set[str]()
     unwanted: list[ClaimId] = []
-    coverage, users = PlanCoverage(remover, plan, basis.stack, trace, git_of(project)), _hosts_acting_in_scopes(plan)
+    coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
+    acting_hosts = _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries, decided = ledger.entries(scope).values(), list[Removal]()
-        view = ScopeView(coverage, scope, users.get(scope, ()), entries)
+        view = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
         if view.has_ended_claims():
             decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
         removals += with_revocations(remover, view, entries, [_explained(project, view, each) for each in decided])

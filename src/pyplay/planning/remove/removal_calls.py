@@ -6,6 +6,8 @@ call. Any other resource is undone by the module that manages it (see `by_module
 This code runs in a worker as a *direct call*, a series of module calls without a playbook (see `direct_calls`).
 
 A real run stops at the first resource that is not removed, because that one may need those that come after it.
+
+`kept` is the data that was saved for undoing a change. `ledger/resources/kept.py` explains its keys.
 """
 
 from __future__ import annotations
@@ -49,7 +51,7 @@ if TYPE_CHECKING:
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
 _MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C
-_UNREADABLE = {"written": False, "content": False, "configured": True, "directory": "used"}
+_UNREADABLE = {"written": False, "content": False, "configured": True, "directory": "used"}  # see `_undo_data`
 _STOPS = (Status.LEFT, Status.FAILED)
 _OTHER_PLACE = "it was made in another account or region than the one in use; check the environment and the profile"
 _UNKNOWN_PLACE = (
@@ -201,6 +203,7 @@ class RemovalCall:
         return next((arguments for arguments in readings if arguments is not None), None)
 
     async def _remove_by_module(self, connect: DirectAccess, removal: Removal) -> RemovalAnswer:
+        """Carry out `removal` with the module that manages its resource, from the recorded arguments."""
         arguments = self._arguments(removal)
         if arguments is None:
             return RemovalAnswer(Status.FAILED, "its arguments are encrypted with another key")
@@ -217,6 +220,7 @@ class RemovalCall:
         if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
             place = await place_of(remote, removal.claim.module, arguments)
             made_in = json.loads(self._ledger.content(removal.entry.kept) or "{}").get(PLACE)
+            # A cloud resource also seems to be gone if the call has looked in the wrong account or region.
             if place is not None and (not place or place != made_in):
                 return RemovalAnswer(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
@@ -224,6 +228,7 @@ class RemovalCall:
         return outcome
 
     async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[RemovalAnswer]:
+        """Send `items` to the undo module in one call, and return its answers in order."""
         options: dict[str, Any] = {"examiner": _undo_module, "check_mode": self._check}
         result = await remote.module("ansible.builtin.ping", {**_arguments_for(items), "state": self._state}, **options)
         answers = result.get("answers")
@@ -292,6 +297,7 @@ def _may_be_set_id(attributes: Attributes) -> bool:
 
 
 def _is_direct(removal: Removal) -> bool:
+    """Whether pyplay's own undo module carries out `removal`. A rule says so with the value True."""
     return (removal.rule.remove if removal.disposition is Disposition.REMOVE else removal.rule.restore) is True
 
 
@@ -325,19 +331,22 @@ def outcome_of(answer: object) -> RemovalAnswer:
     edited = _texts(answer.get("edited"))
     reason = str(answer.get("reason") or "")[:MAX_REASON_LENGTH]
     contents = validate_contents(answer.get("contents"))
-    if contents := contents if contents and "files" in contents else None:
+    if contents and "files" in contents:
         reason = f"{describe_contents(contents)}; cannot be undone"
+    else:
+        contents = None
     return RemovalAnswer(
         Status(answer["status"]),
         reason,
         _texts(answer.get("needed_by")),
-        edited if len(edited) == 3 else (),
+        edited if len(edited) == 3 else (),  # the path, and its digests before and after
         diff=diff if is_map(diff := answer.get("diff")) else None,
         contents=contents,
     )
 
 
 def _texts(value: Any) -> tuple[str, ...]:
+    """Return the strings in a list from a host, limited in number and length."""
     return tuple(each[:8192] for each in value[:100] if isinstance(each, str)) if is_list(value) else ()
 
 
@@ -355,7 +364,8 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
     if obstacle := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
         return obstacle
     outcomes = await RemovalCall(ledger, changing, check=False)(connect)
-    completed = [pair for pair in zip(changing, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
+    answered = zip(changing, outcomes, strict=False)
+    completed = [(removal, outcome) for removal, outcome in answered if outcome.status in (Status.DONE, Status.GONE)]
     if len(completed) == len(changing):
         completed += [(each, RemovalAnswer(Status.DONE)) for each in removals if not each.changes]
     update(ledger, lambda: batch_of(ledger.entries(scope), completed))

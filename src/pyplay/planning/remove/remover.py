@@ -83,7 +83,8 @@ def _resources(removal: Removal) -> list[tuple[str, str]]:
     if (not kind_of(kind).is_part and kind != "acl") or not identity.startswith("/"):  # a user's crontab has no path
         return [(kind, identity)]
     path, _, selector = identity.partition("#")
-    return [("path", path.replace("//23", "#")), *([(kind, selector)] if kind in ("mount", "sysctl") else ())]
+    file = ("path", path.replace("//23", "#"))  # an identity escapes a `#` in the path
+    return [file, (kind, selector)] if kind in ("mount", "sysctl") else [file]
 
 
 class Remover:
@@ -181,6 +182,7 @@ class Remover:
         removals = list(map(self._keep_if_undecryptable, removals))
 
         def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
+            # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
             missing = answers[-1] if answers[-1].status is Status.FAILED else RemovalAnswer(Status.FAILED, "no answer")
             outcomes.update(dict.fromkeys((removal.key for removal in requested), missing))
             outcomes.update(zip((removal.key for removal in requested), answers, strict=False))
@@ -276,18 +278,19 @@ class Remover:
         answers: Sequence[RemovalAnswer],
     ) -> None:
         """Record a machine's completed removals in the ledger, and report the first incomplete one."""
+        machine = requested[0].machine
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
         completed = {key for key, outcome in outcomes.items() if outcome.status in (Status.DONE, Status.GONE)}
         first_incomplete = next((removal for removal in requested if removal.key not in completed), None)
         done = [removal for removal in requested if removal.key in completed]
-        self.record(by_machine[requested[0].machine] if first_incomplete is None else done, outcomes)
+        self.record(by_machine[machine] if first_incomplete is None else done, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         for group in _grouped(changed, lambda removal: f"{removal.claim.host} {_step_name(removal)}").values():
             self._add_to_history(group[0], [resource for removal in group for resource in _resources(removal)])
         for outcome in answers:
             self._code = max(self._code, FAILED if outcome.halts else 0)
             for complaint in outcome.complaints:
-                self.print_line(f"On {requested[0].machine}, {complaint}")
+                self.print_line(f"On {machine}, {complaint}")
         if first_incomplete is not None:
             outcome = outcomes.get(first_incomplete.key, RemovalAnswer(Status.FAILED, "it was not reached"))
             is_left = outcome.status is Status.LEFT

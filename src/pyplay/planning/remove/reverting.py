@@ -104,7 +104,8 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
         edges = edges_of(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
-            ends = partial(is_ending, {key for key, claim in claims if claim.stack != stack and claim.present})
+            shared = {key for key, claim in claims if claim.stack != stack and claim.present}
+            ends = partial(is_ending, shared)
             with_data = project.request.with_data
             decided = decide(entries.values(), ends, PlannedResources(), remover.rule, with_data=with_data)
             removals += map(_explain_absent_resource, in_reverse(decided, edges) if edges else decided)
@@ -196,6 +197,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
 def _opened(
     request: RunRequest, caller: Caller, command: str, *arguments: str, auto_approve: bool
 ) -> Generator[tuple[Project, Console, Ledger, Remembering]]:
+    """Open the project, console, ledger and history for `command`. Fail first if approval cannot be asked for."""
     if not request.check and not auto_approve:
         check_can_ask(request.playbooks, "add --auto-approve, or use --check to preview the changes")
     project, console = open_quietly(request, caller)
@@ -270,6 +272,7 @@ def _confirm(
 
 
 def _remove(remover: Remover, removals: Sequence[Removal], stack: str, operation: str, undoes: str = "") -> int:
+    """Carry out `removals`, print the totals, and return the exit code."""
     code, counts = remover.carry_out(removals, stack, operation, undoes)
     remover.print_line(f"Done: {counts}.")
     is_incomplete = _left_changed(removals, operation) or any(removal.sealed for removal in removals)
@@ -328,6 +331,7 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
 
 
 def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:
+    """Yield a reason for each resource whose `current` removal is not the `planned` one."""
     now = {removal.key: removal for removal in current}
     for old in planned:
         new, name = now.pop(old.key, None), f"{describe(old.entry)} on {old.key.scope}"
@@ -345,6 +349,7 @@ def _recorded(removal: Removal) -> tuple[Any, ...]:
 
 
 def _refuse(reasons: Iterator[str]) -> None:
+    """Raise StaleError with the first of `reasons`, if there is one."""
     if reason := next(reasons, ""):
         message = printable(f"the plan is stale, so nothing was destroyed: {reason}")
         raise StaleError.of("stale-plan", message, help="make a new plan")

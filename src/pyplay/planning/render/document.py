@@ -41,20 +41,23 @@ def document_of(
     """
     # Equal entries get the same number. Hosts are then grouped by their numbers, without comparing whole entries.
     numbers: dict[str, int] = {}
-    entries_by_step: dict[int, tuple[int, dict[str, Any]]] = {}  # by the identity of the step
+    entries_by_step: dict[int, dict[str, Any]] = {}  # by the identity of the step
+    numbers_by_step: dict[int, int] = {}
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
     unreached, diffs = set(plan.unreached), _diff_texts(plan, hide, diff_text)
     for name, host in plan.hosts.items():
         if name in unreached and not host.steps:
             continue
-        listed, totals = [step for step in host.steps if not (brief and _is_idle(step))], _totals(host) if brief else {}
+        listed = [step for step in host.steps if not (brief and _is_idle(step))]
+        totals = _totals(host) if brief else {}
         for step in listed:
             if id(step) not in entries_by_step:
                 entry = _step(step, hide, diffs.get(id(step), ""), has_ledger=plan.ledger is not None)
-                entries_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers)), entry
-        key = host.status, (*totals.values(), *(entries_by_step[id(step)][0] for step in listed))
+                entries_by_step[id(step)] = entry
+                numbers_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers))
+        key = host.status, (*totals.values(), *(numbers_by_step[id(step)] for step in listed))
         if key not in groups:
-            steps = [entries_by_step[id(step)][1] for step in listed]
+            steps = [entries_by_step[id(step)] for step in listed]
             groups[key] = {"hosts": [], "status": host.status.value, "totals": _totals(host), "steps": steps}
         groups[key]["hosts"].append(hide(name))
     return {

@@ -58,6 +58,7 @@ def _key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, Sequence[st
         return ""
     if change == "create" and resource["kind"] != "path":  # the name of a package or user is what a reviewer reads
         return ""
+    # The first two lines of a diff name the file, so they are not compared.
     bodies = [] if change == "create" else [text.split("\n", 2)[-1] for text in diffs.get(resource["id"], ())]
     if change == "update" and not bodies and any(each["name"] == "content" for each in resource["attributes"]):
         return ""
@@ -76,12 +77,13 @@ def _fold(
         key in large and each["change"] == "create" for key, each in zip(keys, step["resources"], strict=True)
     )
     for key, resource in zip(keys, step["resources"], strict=True):
+        stands_for_all = key in large and resource is large[key][0]
         if key not in large:
             resources.append(resource)
-        elif resource is large[key][0]:
+        elif stands_for_all:
             attributes = [each for each in resource["attributes"] if each["name"] != "content"]
             resources.append({**resource, "id": _common_name(large[key]), "attributes": attributes})
-        if key not in large or (resource is large[key][0] and resource["change"] != "create"):
+        if key not in large or (stands_for_all and resource["change"] != "create"):
             texts += diffs.get(resource["id"], ())
     texts += (text for text in diffs.get("", ()) if not (has_folded_new and _NEW_FILE.match(text)))
     return {**step, "resources": resources, "diff": "".join(texts)} if resources else None

@@ -87,6 +87,7 @@ class PlanText:
         return self._output.painted(one_line(host_names(self._output, hosts)) + ":", "highlight")
 
     def _group_lines(self, group: JsonObject) -> Iterator[str]:
+        """Yield the entries of a group of hosts. If they were not planned to the end, show what stopped them."""
         steps: list[JsonObject] = group["steps"]
         # Only the last failure can have stopped the host. It has gone on after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
@@ -101,6 +102,7 @@ class PlanText:
         yield f"      {group['status']}{' because of another host' if last is None else ''}: apply skips it"
 
     def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[str]:
+        """Yield the entries of `steps`. Without -v, similar ones are folded, and reasons are repeated less."""
         listed, rechecked = counted_at_causes(steps, self._is_shown)
         told = set[str]()  # the reasons that an earlier entry has given
         if self._output.verbosity:
@@ -127,10 +129,10 @@ class PlanText:
             return False
         if step["verdict"] in ("none", "read"):
             return not step["settled"]
-        row = traits_of(step["module"])
+        traits = traits_of(step["module"])
         if step["verdict"] == "action":
-            return row.name != "tempfile"
-        return not step["harmless"] or (row.may_stop and step["verdict"] != "contingent")
+            return traits.name != "tempfile"
+        return not step["harmless"] or (traits.may_stop and step["verdict"] != "contingent")
 
     def _step_lines(self, step: JsonObject, told: set[str]) -> Iterator[str]:
         """Yield the entry of `step`. `told` holds the reasons that need no repeating, and gets that of `step`."""
@@ -241,7 +243,8 @@ def _undecided_lines(step: JsonObject) -> Iterator[str]:
         yield _detail_line("if it ran now, it would change nothing")
     for resource in changing:
         if not (resource["change"] == "remove" and "may_remove" in step):
-            yield _detail_line(f"if it ran now: {_SIGNS[resource['change']][0]} {_resource_name(resource)}")
+            sign, _, _ = _SIGNS[resource["change"]]
+            yield _detail_line(f"if it ran now: {sign} {_resource_name(resource)}")
             yield from _resource_details(resource, step)
     for resource in step.get("may_remove", ()):
         yield _detail_line(f"if it runs, it removes {_format_loss(resource['loss'])}")

@@ -33,7 +33,7 @@ _UNPROBED_DISPOSITIONS = _DISPOSITIONS | {  # only the host knows whether a remo
     "restore": ("~", "changed", ", may be restored", "may be restored"),
 }
 _UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
-_HANDLERS = (
+_HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
     ("handlers", "!", "changed", "runs after the removals"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
@@ -66,7 +66,8 @@ def host_names(output: Output, hosts: Sequence[str]) -> str:
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     dispositions = _DISPOSITIONS if is_probed else _UNPROBED_DISPOSITIONS
-    return ", ".join(f"{count} {dispositions[name][3]}" for name, count in document["totals"].items() if count)
+    labels = {name: label for name, (_, _, _, label) in dispositions.items()}
+    return ", ".join(f"{count} {labels[name]}" for name, count in document["totals"].items() if count)
 
 
 def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[str]:
