@@ -23,20 +23,19 @@ if TYPE_CHECKING:
 def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[Removal]:
     """Return `removals` with each task's actions placed before its first removal and after its last."""
     result = list(removals)
-    claims: dict[tuple[str, ...], Claim] = {}
-    positions: dict[tuple[str, ...], list[int]] = {}
+    # A *claimant* is one task or loop item on one host.
+    claims_with_actions: dict[tuple[str, ...], Claim] = {}  # by claimant and run
+    positions: dict[tuple[str, ...], list[int]] = {}  # by claimant: where its removals are in `result`
     for position, removal in enumerate(result):
-        # Restoring a resource counts as an update, not a removal.
-        is_destroyed = (
-            removal.changes and not removal.revoked and not (undoing and removal.disposition is Disposition.RESTORE)
-        )
-        if not is_destroyed:
+        # Taking a user out of groups destroys nothing. Nor does an undo that restores a resource.
+        is_update = removal.revoked or (undoing and removal.disposition is Disposition.RESTORE)
+        if not removal.changes or is_update:
             continue
         for claim in removal.claims:
             positions.setdefault(claim.claimant, []).append(position)
             if ON_DESTROY in claim.lifecycle and not claim.implied:
-                claims[*claim.claimant, claim.run] = claim
-    for claim in claims.values():
+                claims_with_actions[*claim.claimant, claim.run] = claim
+    for claim in claims_with_actions.values():
         actions = claim.lifecycle[ON_DESTROY]
         first, last = positions[claim.claimant][0], positions[claim.claimant][-1]
         if not is_map(actions):
@@ -52,11 +51,13 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
 
 
 def _extended(
-    present: Sequence[Mapping[str, Any]], actions: Iterable[Mapping[str, Any]], claim: Claim, removal: Removal
+    attached: Sequence[Mapping[str, Any]], actions: Iterable[Mapping[str, Any]], claim: Claim, removal: Removal
 ) -> tuple[Mapping[str, Any], ...]:
-    """Return `present` with the `actions` of `claim` added. An action that several claims share runs only once."""
-    known = [{name: value for name, value in action.items() if name != OWNER} for action in present]
-    is_elsewhere = (claim.machine, claim.binding) != (removal.claim.machine, removal.claim.binding)
-    owner = {OWNER: (removal.key, claim)} if is_elsewhere else {}
-    added = [action if action["delegate"] else {**action, **owner} for action in actions if action not in known]
-    return (*present, *added)
+    """Return `attached` with the `actions` of `claim` added. An action that several claims share runs only once."""
+    known = [{name: value for name, value in action.items() if name != OWNER} for action in attached]
+    new_actions = [action for action in actions if action not in known]
+    is_on_other_machine = (claim.machine, claim.binding) != (removal.claim.machine, removal.claim.binding)
+    # `OWNER` sends an action to the machine of its claim. One with `delegate_to` names its machine itself.
+    owner = {OWNER: (removal.key, claim)} if is_on_other_machine else {}
+    added = [action if action["delegate"] else {**action, **owner} for action in new_actions]
+    return (*attached, *added)

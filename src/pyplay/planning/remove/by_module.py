@@ -43,19 +43,23 @@ class ModuleUndo:
     """The module call that removes or restores one resource.
 
     `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
+    `former` holds the values from before those changes, and `applied` the state that the ledger has now.
     """
 
     def __init__(self, removal: Removal, arguments: ModuleOptions, altered: Attributes) -> None:
-        self._removal, self._module = removal, module_of(removal.entry, removal.claim)
-        rule, former, applied = removal.rule, removal.former or {}, removal.entry.attributes or {}
+        self._removal = removal
+        self._module = module_of(removal.entry, removal.claim)
+        rule = removal.rule
+        former, applied = removal.former or {}, removal.entry.attributes or {}
         # What the host must still show. Any other value is somebody's later change, which is not reverted.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
         self._original_args = arguments
         self._unrestorable: list[str] = []
         if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
             self._undo_options = self._fill_placeholders(rule.remove)
-        elif rule.roll_back:
-            self._undo_options, self._expected = self._fill_placeholders(rule.roll_back), dict(applied)
+        elif rule.roll_back:  # back to an earlier version
+            self._undo_options = self._fill_placeholders(rule.roll_back)
+            self._expected = dict(applied)
         else:
             self._undo_options = self._restoring_options(former, altered)
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
@@ -69,12 +73,12 @@ class ModuleUndo:
         """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
         rule = self._removal.rule
         restorable = () if isinstance(rule.restore, bool) else rule.restore
-        known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
+        readable = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
         differing = [name for name in altered if former.get(name) != altered[name]]
-        options = {name: known[name] for name in differing if name in restorable and name in known}
+        options = {name: readable[name] for name in differing if name in restorable and name in readable}
         self._expected |= {name: altered[name] for name in options}
-        lost = (former.keys() - known.keys()).intersection(self._removal.claim.watched)
-        self._unrestorable = sorted({*differing, *lost} - options.keys() - _DERIVED_ATTRIBUTES)
+        undecryptable = (former.keys() - readable.keys()).intersection(self._removal.claim.watched)
+        self._unrestorable = sorted({*differing, *undecryptable} - options.keys() - _DERIVED_ATTRIBUTES)
         if not options:
             return {}
         # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
@@ -83,7 +87,7 @@ class ModuleUndo:
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
         """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""
-        name = self._removal.key.identity.rpartition("#")[2]
+        name = self._removal.key.identity.rpartition("#")[2]  # a part of a file has the identity `FILE#NAME`
         values = {**(self._removal.former or {}), "name": name, "bare_name": name.partition(":")[0]}
 
         def fill(value: Any) -> Any:
@@ -108,11 +112,14 @@ class ModuleUndo:
             outcome = await self._reason_if_changed(remote)
         if outcome is not None or check:
             return outcome or RemovalAnswer(Status.DONE, note)
+        # The host makes the real call only if it still does what the probe has shown.
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
         finding = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
         if finding.contradicted:
             return _CHANGED
-        result = finding.result if finding.result.get("failed") else await self._fix_groups(remote, finding.resources)
+        if finding.result.get("failed"):
+            return failure(finding.result)
+        result = await self._recreate_group(remote, finding.resources)
         return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note)
 
     async def _keep_other_groups(self, remote: Remote, granted: set[str]) -> None:
@@ -133,8 +140,8 @@ class ModuleUndo:
     def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> RemovalAnswer | None:
         """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""
         removal = self._removal
-        own = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
-        if own is not None and own.before is None and removal.entry.attributes is not None:
+        target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
+        if target is not None and target.before is None and removal.entry.attributes is not None:
             return RemovalAnswer(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = failure(probe.result)
@@ -142,16 +149,17 @@ class ModuleUndo:
             return RemovalAnswer(Status.LEFT, f"cannot be undone: {failed.reason}") if is_roll_back else failed
         if not probe.result.get("changed"):
             return RemovalAnswer(Status.GONE)
-        others = [resource for resource in probe.resources if _is_affected(resource) and resource.id not in leaving]
-        if own is None or others:
+        affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
+        if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "its module would change another resource, too")
-        observed, former = own.before or {}, removal.former or {}
-        differs = any(
-            observed.get(name, value) not in (value, former.get(name)) for name, value in self._expected.items()
-        )
-        return _CHANGED if differs else None
+        observed, former = target.before or {}, removal.former or {}
+        for name, expected in self._expected.items():
+            # An attribute that is already back at its former value is no obstacle.
+            if name in observed and observed[name] not in (expected, former.get(name)):
+                return _CHANGED
+        return None
 
-    async def _fix_groups(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
+    async def _recreate_group(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
         """Recreate the group that userdel removed along with its user.
 
         If the group is meant to be removed, too, a separate removal does that.
@@ -170,12 +178,16 @@ def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes
     `altered` has all groups that the user had after the last change, including those that someone else had added.
     `applied` lacks those, but still has the groups that someone else had taken away.
     """
-    if not is_list(applied.get("groups")) or groups_of(former) - groups_of(applied) - groups_of(altered):
+    if not is_list(applied.get("groups")):
+        return None
+    lost_groups = groups_of(former) - groups_of(applied) - groups_of(altered)
+    if lost_groups:
         return None
     return (groups_of(applied) & groups_of(altered)) - groups_of(former)
 
 
 def _is_affected(resource: Resource) -> bool:
-    if resource.implied:  # a user's own group does not count, since `_fix_groups` brings it back
+    """Whether a call changes `resource`. For one that it does not name (an *implied* one), only a removal counts."""
+    if resource.implied:  # a user's own group does not count, since `_recreate_group` brings it back
         return resource.change is Change.REMOVE and resource.id.kind != "group"
     return resource.changes

@@ -4,6 +4,10 @@ The ledger's *claim* says that the task "Sites" wrote `blog.conf` on web1. Is th
 still in its play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for
 the file since? `evidence.judge` decides from the answers whether the file may go.
 
+Tasks are matched by *address*, such as `site.yml > Web > role:nginx > Sites`. The *stable* address leaves out the
+loop items of includes. A *record* lists the variables and files that were read by the last run that asked for the
+resource.
+
 One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
 """
 
@@ -34,11 +38,14 @@ if TYPE_CHECKING:
 
 
 class PlanCoverage:
-    """What a complete `plan` of `stack` has evaluated, as `trace` records it, and what it has not."""
+    """What a complete `plan` of `stack` (one playbook's share of the ledger) has evaluated, according to `trace`."""
 
     def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace, git: Git) -> None:
-        self.plan, self.stack, self.covers, self._remover, self._trace = plan, stack, remover.covers, remover, trace
-        self.records, self._git = ReadRecords(remover.ledger), git
+        self.plan, self.stack = plan, stack
+        self.covers = remover.covers
+        self.records = ReadRecords(remover.ledger)
+        self._remover, self._trace, self._git = remover, trace, git
+        # The rest are caches.
         self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
         self._open_tasks: dict[MissingInputs, OpenTasks] = {}
         self._digests: dict[str, str] = {}  # of the tasks, by address
@@ -76,7 +83,8 @@ class PlanCoverage:
         remover = self._remover
         if (record, sources) not in self._missing_inputs:
             self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
-        if (missing_inputs := self._missing_inputs[record, sources]) not in self._open_tasks:
+        missing_inputs = self._missing_inputs[record, sources]
+        if missing_inputs not in self._open_tasks:
             limit = "--limit leaves out some hosts" if remover.is_limited else ""
             self._open_tasks[missing_inputs] = OpenTasks(
                 remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing_inputs, limit=limit
@@ -95,8 +103,12 @@ class PlanCoverage:
         return LastWanted(self._remover.ledger, self.stack)
 
     def newer_checkout(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return a phrase if a checkout that is ahead of this one has renewed or wanted `claim`, and otherwise ""."""
-        record, wanted = self.records.of(entry, claim), self._last_wanted.of(claim.host, claim.order)
+        """Return a phrase if a git checkout that is ahead of this one has asked for the resource, and otherwise "".
+
+        A colleague may have added its task in a commit that this checkout lacks. The task then only looks deleted.
+        """
+        record = self.records.of(entry, claim)
+        wanted = self._last_wanted.of(claim.host, claim.order)
         renewed = [(record.run, record.checkout)] if record else []
         for run, checkout in (*renewed, (wanted.name, wanted.checkout)):
             if lacking := self._git.lacks(checkout):
@@ -126,7 +138,9 @@ class PlanCoverage:
 
     @cached_property
     def _evaluated_once(self) -> set[str]:
-        return {stable_address(each.task.address) for each in self._trace.evaluations if each.task.run_once}
+        """The stable addresses of the `run_once` tasks that some host has evaluated on behalf of all."""
+        tasks = (evaluation.task for evaluation in self._trace.evaluations)
+        return {stable_address(task.address) for task in tasks if task.run_once}
 
     def is_in_renamed_play(self, claim: Claim) -> bool:
         """Whether the play of `claim` is gone, but another play of its playbook has the task.
@@ -139,7 +153,8 @@ class PlanCoverage:
         for play in plays:
             playbook = play.rpartition(SEPARATOR)[0] + SEPARATOR
             if claim.address.startswith(playbook):
-                address = play + SEPARATOR + claim.address.removeprefix(playbook).partition(SEPARATOR)[2]
+                _old_play, _, within_play = claim.address.removeprefix(playbook).partition(SEPARATOR)
+                address = play + SEPARATOR + within_play
                 if stable_address(address) in self.loaded.addresses or self.loaded.include_of(address):
                     return True
         return False
@@ -169,17 +184,27 @@ class PlanCoverage:
                         existing.setdefault(resource.id, []).append((key_of(host, step, resource).scope, resource))
         return self._existing[host]
 
-    def evidence(self, entry: LedgerEntry, claim: Claim, gap: str) -> Evidence:
-        """Return what the plan knows about the task of `claim`. `gap` becomes `Evidence.gap`."""
-        (evaluated, entered), address = self.reached(claim.host), stable_address(claim.address)
+    def _deciding_address(self, claim: Claim) -> str:
+        """Return the stable address of the task of `claim`, or of the include that has kept the host from it.
+
+        The tasks of a skipped include are not loaded, but nobody has deleted them. The include stands in for them.
+        """
+        evaluated, entered = self.reached(claim.host)
         include = self.loaded.include_of(claim.address)
-        # The tasks of a skipped include are not loaded, but nobody has deleted them. The include stands in for them.
-        if include is not None and include.content not in entered:
-            address = include.address
-            while address not in evaluated and (outer := self.loaded.include_of(address)):
-                address = outer.address
+        if include is None or include.content in entered:
+            return stable_address(claim.address)
+        address = include.address
+        while address not in evaluated and (outer := self.loaded.include_of(address)):
+            address = outer.address
+        return address
+
+    def evidence(self, entry: LedgerEntry, claim: Claim, gap: str) -> Evidence:
+        """Return what the plan knows about the task of `claim`. `gap` is a known reason to keep the resource, or ""."""
+        evaluated, _ = self.reached(claim.host)
+        address = self._deciding_address(claim)
         plays = self.plan.hosts.get(claim.host, HostPlan()).plays
-        record, task_exists = self.records.of(entry, claim), address in self.loaded.addresses
+        record = self.records.of(entry, claim)
+        task_exists = address in self.loaded.addresses
         if not task_exists and not gap:
             gap = self.open_tasks(record, claim.sources).missing_tasks or self._empty_role
         return Evidence(

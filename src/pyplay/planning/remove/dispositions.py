@@ -10,6 +10,9 @@ A task's *claim* on the resource then ends, and the resource gets a `Disposition
 
 An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
 lists the named resources that it came with. It stays for as long as one of them stays.
+
+An *orphan* is a resource that no task claims any more. A *part* is a line or block of a file. A *stack* is one
+playbook's share of the ledger. Runs have names that sort by time.
 """
 
 from __future__ import annotations
@@ -34,6 +37,7 @@ if TYPE_CHECKING:
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
 FUTURE_RUN = "~"  # sorts after the name of any run
+_PLANNED_STACK = ""  # stands for the stack that is being planned
 _UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 MAY_HAVE_EXISTED = "cannot be undone: it may have existed before pyplay changed it"
@@ -68,22 +72,22 @@ def decide(
     removed, too.
     """
     by_id = {entry.key.id: entry for entry in entries}
-    ending = {name: tuple(item for item in entry.claims if ends(entry, item)) for name, entry in by_id.items()}
+    ending = {name: tuple(claim for claim in entry.claims if ends(entry, claim)) for name, entry in by_id.items()}
     if not any(ending.values()):
         return []
     scope = _ScopeDecider(by_id, ending, wanted)
-    own = {
+    orphans = {
         name: own_disposition(entry, ending[name], rules, with_data=with_data)
         for name, entry in by_id.items()
         if ending[name] and name not in scope.holders
     }
     releases = scope.releases()
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
-    sealed = [item for item in own.values() if item.sealed]
-    scope.holders |= {item.key.id: item.claim.stack for item in sealed}
-    kept = [*sealed, *scope.keep_needed(own)]
-    leaving = _spare_for_forgotten({name: item for name, item in own.items() if name not in scope.holders})
-    return [*releases, *kept, *in_order([scope.protect_neighbours(item) for item in leaving])]
+    sealed = [removal for removal in orphans.values() if removal.sealed]
+    scope.holders |= {removal.key.id: removal.claim.stack for removal in sealed}
+    kept = [*sealed, *scope.keep_needed(orphans)]
+    leaving = _spare_for_forgotten({name: removal for name, removal in orphans.items() if name not in scope.holders})
+    return [*releases, *kept, *in_order([scope.protect_neighbours(removal) for removal in leaving])]
 
 
 def other_claims(entry: LedgerEntry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
@@ -101,13 +105,16 @@ def own_disposition(
 
     If `may_roll_back` is true, as for `pyplay undo`, the resource may be rolled back to an earlier version.
     """
+    # The first claim says how the resource is removed. It is the oldest of those that want the resource to exist.
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
-    rule = rule if may_roll_back else replace(rule, roll_back={})
+    if not may_roll_back:
+        rule = replace(rule, roll_back={})
     removal = Removal(entry=entry, claims=ordered, disposition=Disposition.FORGET, rule=rule, with_data=with_data)
     if not entry.is_readable:
         return replace(removal, disposition=Disposition.KEEP, reason="it is encrypted with another key", sealed=True)
-    if not may_roll_back and (not removal.claim.present or entry.attributes is None):
+    is_absent = not removal.claim.present or entry.attributes is None  # as after `state: absent`
+    if is_absent and not may_roll_back:
         return replace(removal, disposition=Disposition.RELEASE)
     if reason := _reason_to_forget(removal):
         return replace(removal, reason=reason)
@@ -121,13 +128,13 @@ def _reason_to_forget(removal: Removal) -> str:
     """Return why the resource must be left on the host and only dropped from the ledger, or ""."""
     entry, rule, claim = removal.entry, removal.rule, removal.claim
     owned = entry.ownership is Ownership.OWNED
-    restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
+    can_restore = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     reasons = {
         "its task has `destroy: false`": removal.is_spared,
         "pyplay found it like this": entry.ownership is Ownership.OBSERVED,
-        "no task named it": all(item.implied and not item.along for item in removal.claims),
+        "no task named it": all(ended.implied and not ended.along for ended in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
-        MAY_HAVE_EXISTED: not owned and (not restores or entry.original is None),
+        MAY_HAVE_EXISTED: not owned and (not can_restore or entry.original is None),
         "it may contain data (use --with-data to remove it)": owned and rule.data and not removal.with_data,
     }
     return next((reason for reason, applies in reasons.items() if applies), "")
@@ -140,7 +147,7 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
     any forgotten resource.
     """
     result = dict(removals)
-    pending = [item for item in removals.values() if item.is_spared]
+    pending = [removal for removal in removals.values() if removal.is_spared]
     while pending:
         dependent = pending.pop().entry
         for name in needs_of(dependent.key.id, dependent.needs):
@@ -150,9 +157,10 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
                 )
                 pending.append(result[name])
     for name, removal in result.items():
-        sources = [result.get(item) for claim in removal.claims for item in claim.along]
-        stays = all(item is not None and item.disposition is Disposition.FORGET for item in sources)
-        if removal.changes and stays and all(claim.along and claim.implied for claim in removal.claims):
+        only_came_along = all(claim.along and claim.implied for claim in removal.claims)
+        sources = [result.get(source) for claim in removal.claims for source in claim.along]
+        sources_stay = all(source is not None and source.disposition is Disposition.FORGET for source in sources)
+        if removal.changes and only_came_along and sources_stay:
             result[name] = replace(
                 removal, disposition=Disposition.FORGET, reason="the resource that it came with is kept"
             )
@@ -193,7 +201,7 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
 class _ScopeDecider:
     """Works out which resources of one scope must stay.
 
-    `holders` maps each resource that stays to a stack that keeps it. "" means the stack that is being planned.
+    `ending` has the claims that end, by resource. `holders` maps each resource that stays to a stack that keeps it.
     """
 
     def __init__(
@@ -206,7 +214,9 @@ class _ScopeDecider:
         self._staying = {name: other_claims(entry, ending[name]) for name, entry in entries.items()}
         self.holders = {
             name: claim.stack for name, claims in self._staying.items() for claim in claims if claim.present
-        } | dict.fromkeys(wanted.resources, "")
+        }
+        self.holders |= dict.fromkeys(wanted.resources, _PLANNED_STACK)
+        # The rest is what `protect_neighbours` preserves: the parts that stay in each file, and the services.
         parts: defaultdict[str, dict[str, str]] = defaultdict(dict)
         self._relied_on: dict[str, str] = {}  # by file: the latest result of `_relies_on_runs_before` for its parts
         for name in self.holders:
@@ -226,20 +236,17 @@ class _ScopeDecider:
 
     def releases(self) -> list[Removal]:
         """Return a `RELEASE` for each resource on which some claims end while others remain."""
-        ended = {
-            name: tuple(claim for claim in claims if not self._is_still_implied(claim))
-            for name, claims in self._ending.items()
-            if name in self.holders
-        }
-        return [
-            Removal(entry=self._entries[name], claims=item, disposition=Disposition.RELEASE)
-            for name, item in ended.items()
-            if item
-        ]
+        releases: list[Removal] = []
+        for name, claims in self._ending.items():
+            if name not in self.holders:
+                continue
+            if ended := tuple(claim for claim in claims if not self._is_still_implied(claim)):
+                releases.append(Removal(entry=self._entries[name], claims=ended, disposition=Disposition.RELEASE))
+        return releases
 
     def _is_still_implied(self, claim: Claim) -> bool:
         """Whether `claim` came with a resource that its own stack, or the one being planned, keeps."""
-        return any(self.holders.get(name) in ("", claim.stack) for name in claim.along)
+        return any(self.holders.get(name) in (_PLANNED_STACK, claim.stack) for name in claim.along)
 
     def keep_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
         """Return a `KEEP` removal for each orphan that must stay, and add those orphans to `holders`.
@@ -252,16 +259,17 @@ class _ScopeDecider:
             for name, task in self._wanted.used.items()
             if name in orphans and name not in self.holders and orphans[name].disposition is Disposition.REMOVE
         }
-        self.holders |= dict.fromkeys(used, "")
+        self.holders |= dict.fromkeys(used, _PLANNED_STACK)
         return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans)]
 
     def _keep_dependencies(self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
         """Keep the orphans that the resources in `pending` need or imply, directly or indirectly."""
         implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for name, removal in orphans.items():
-            for source in (item for claim in removal.claims for item in claim.along):
-                implied_by[source].append(name)
-        implied = PathIndex((f"{name.identity}/", name) for name, item in orphans.items() if item.claim.implied)
+            for claim in removal.claims:
+                for source in claim.along:
+                    implied_by[source].append(name)
+        implied = PathIndex((f"{name.identity}/", name) for name, orphan in orphans.items() if orphan.claim.implied)
         kept_for: list[tuple[Removal, ResourceId]] = []
         while pending:
             dependent = pending.pop()
@@ -271,15 +279,17 @@ class _ScopeDecider:
                     kept_for.append((orphans[name], dependent))
                     pending.append(name)
         return [
-            self._hand_over_to(item, dependent)
-            for item, dependent in kept_for
-            if not any(map(self._is_still_implied, item.claims))
+            self._hand_over_to(orphan, dependent)
+            for orphan, dependent in kept_for
+            if not any(map(self._is_still_implied, orphan.claims))
         ]
 
     def _hand_over_to(self, removal: Removal, dependent: ResourceId) -> Removal:
+        """Return `removal` changed to keep its resource for `dependent`, normally with `hand_over`."""
         entry = self._entries.get(dependent)
         reason = f"{describe(entry) if entry else 'a new task'} needs it"
-        if removal.key.scope != removal.claim.machine and self.holders[dependent] in ("", removal.claim.stack):
+        is_at_endpoint = removal.key.scope != removal.claim.machine  # such as a cloud or a database server
+        if is_at_endpoint and self.holders[dependent] in (_PLANNED_STACK, removal.claim.stack):
             # It stays an orphan, because the need may end first: an instance can leave its security group.
             return replace(removal, disposition=Disposition.KEEP, reason=reason)
         return hand_over(removal, dependent, self.holders[dependent], reason)
@@ -292,22 +302,19 @@ class _ScopeDecider:
             return []
         planned = self._wanted.resources.get(dependent)
         needs = needs_of(dependent, (planned or self._entries[dependent]).needs)
-        for claim in self._staying[dependent] if planned is None else ():
-            needs.update(users_of(claim.route))
-        # A newer archive or tree does not claim the files that it has in common with the old one.
-        writes = planned.writes if planned and kind_of(dependent.kind).is_tree else ()
-        trees = [path for path in writes if path.endswith("/")]
-        if planned is not None and (members := set(planned.members.split())):
-            inside = (name for path in trees for name in implied.starting_with(path))
-            needs.update(name for name in inside if text_digest(name.identity)[:12] in members)
-        else:
-            needs.update(name for path in trees for name in implied.take(path))
-        return sorted(
-            name
-            for name in needs & orphans.keys()
-            if orphans[name].disposition is Disposition.REMOVE
-            or (orphans[name].changes and dependent in self._parts.get(name.identity, NO_NEIGHBOURS))
-        )
+        if planned is None:
+            for claim in self._staying[dependent]:
+                needs.update(users_of(claim.route))
+        elif kind_of(dependent.kind).is_tree:
+            needs.update(_files_of_tree(planned, implied))
+
+        def would_harm_dependent(name: ResourceId) -> bool:
+            """A dependency may be restored, unless it is the file of which `dependent` is a part."""
+            if orphans[name].disposition is Disposition.REMOVE:
+                return True
+            return orphans[name].changes and dependent in self._parts.get(name.identity, NO_NEIGHBOURS)
+
+        return sorted(filter(would_harm_dependent, needs & orphans.keys()))
 
     def protect_neighbours(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
@@ -336,7 +343,21 @@ class _ScopeDecider:
         if (entry := self._entries.get(part)) is None:
             return FUTURE_RUN
         is_observed = entry.ownership is Ownership.OBSERVED
-        return min((item.run for item in entry.claims), default=FUTURE_RUN) if is_observed else ""
+        return min((claim.run for claim in entry.claims), default=FUTURE_RUN) if is_observed else ""
+
+
+def _files_of_tree(tree: Resource, implied: PathIndex[ResourceId]) -> list[ResourceId]:
+    """Return the paths in `implied` that may belong to `tree`, such as an archive that the plan unpacks.
+
+    A newer archive or tree does not claim the files that it has in common with the old one, so they look like orphans.
+    If its members are unknown, all paths in its directories count, and are taken out of `implied`.
+    """
+    directories = [path for path in tree.writes if path.endswith("/")]
+    member_digests = set(tree.members.split())
+    if not member_digests:
+        return [name for directory in directories for name in implied.take(directory)]
+    inside = (name for directory in directories for name in implied.starting_with(directory))
+    return [name for name in inside if text_digest(name.identity)[:12] in member_digests]
 
 
 def _file_of(part: ResourceId) -> str:

@@ -62,8 +62,10 @@ class Doubts:
     """
 
     def __init__(self, project: Project, trace: Trace, missing_inputs: MissingInputs, limit: str) -> None:
-        self._project, self._facts, self._missing_inputs = project, trace.facts, dict(missing_inputs.reads)
-        self._limit, self._limited_plays = limit, dict[int, bool]()
+        self._project, self._limit = project, limit
+        self._facts = trace.facts
+        self._missing_inputs = dict(missing_inputs.reads)  # the doubt about each read that has lost its source
+        self._limited_plays: dict[int, bool] = {}  # the results of `_is_limited`, by play id
         self.all_variables = self.groups = missing_inputs.inventory
         self.play_hosts = next(iter(trace.failures.values()), "")
         self.variables: dict[str, str] = {}
@@ -71,16 +73,21 @@ class Doubts:
         self.add_results(project.loader.tasks.values())
 
     def add_results(self, tasks: Iterable[Task]) -> None:
-        """Note the variables that `tasks` register."""
-        for task in (task for task in tasks if task.register):
-            self.variables |= {name: f"`{name}` holds the host's state" for name in names_set_by(task)}
+        """Doubt the variables that `tasks` register."""
+        for task in tasks:
+            if task.register:
+                self.variables |= {name: f"`{name}` holds the host's state" for name in names_set_by(task)}
 
     def about(self, reads: Iterable[Read], play: Play, earlier_doubt: str = "", *, has_facts: bool = True) -> str:
-        """Return why `reads` are no evidence of what the user wants, or "". The other arguments are `Evaluation`'s."""
+        """Return why `reads` are no evidence of what the user wants, or "".
+
+        `earlier_doubt` applies to all variables of the host, as after a rescued failure. `has_facts` says whether the
+        host's facts had been gathered.
+        """
         return next(filter(None, self._doubts(sorted(reads), play, earlier_doubt, has_facts=has_facts)), "")
 
     def about_sources(self, reads: Iterable[Read]) -> str:
-        """Like `about`, but only ask whether a source of `reads` has vanished."""
+        """Like `about`, but only look for missing inputs, such as a forgotten `-e` (see `vanished`)."""
         return min((self._missing_inputs[read] for read in reads if read in self._missing_inputs), default="")
 
     def _doubts(self, reads: list[Read], play: Play, earlier_doubt: str, *, has_facts: bool) -> Iterator[str]:
@@ -96,18 +103,20 @@ class Doubts:
             yield self.play_hosts or self.groups or self.patterns.get(play.id, "")
         if not names.isdisjoint(_GROUPS):
             yield self.groups
-        yield from (read.name for read in reads if read.kind == read_log.STATE)
+        yield from (read.name for read in reads if read.kind == read_log.STATE)  # such a name is itself a phrase
         yield from (self._about_variable(read, has_facts=has_facts) for read in variables)
         if variables:
             yield earlier_doubt or self.all_variables
 
     def _about_variable(self, read: Read, *, has_facts: bool) -> str:
+        """Return the doubt about a magic variable or a fact. There is none here about any other variable."""
         name = read.name.removeprefix("ansible_facts.")
         if read.source == read_log.MAGIC:
             return "" if name in (*_PLAY_HOSTS, *_GROUPS) else f"`{name}` depends on how pyplay is called"
         # A fact that the host lacks is state, too, as in `when: ansible_local is not defined`.
         is_absent_fact = not read.source and read.name.startswith(_FACT_PREFIXES) and name not in FALLBACKS
-        if read.source != read_log.FACT and not is_absent_fact and name not in self._facts:
+        is_fact = read.source == read_log.FACT or is_absent_fact or name in self._facts
+        if not is_fact:
             return ""
         if name.removeprefix("ansible_") not in _PLATFORM_FACTS:
             return f"the fact `{name}` is the host's state"

@@ -4,6 +4,9 @@ Say that `user: {name: ann, groups: [docker, sudo], append: true}` loses `sudo`.
 under `append`, and ann is no orphan, so neither the task nor an ordinary removal would end that membership.
 
 A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune.
+
+The ledger has a *claim* for each task that manages the user, which lists the groups that the task asked for. The plan
+*renews* a claim if it still has that task for that user.
 """
 
 from __future__ import annotations
@@ -29,7 +32,7 @@ if TYPE_CHECKING:
 def with_revocations(
     remover: Remover, view: ScopeView, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
 ) -> list[Removal]:
-    """Return the `removals` of a scope, after one for each user who stays but has to leave groups."""
+    """Return the `removals` of one machine, preceded by one for each user who stays but has to leave groups."""
     leaving = {removal.key for removal in removals if removal.disposition is not Disposition.RELEASE}
     users = (entry for entry in entries if entry.key.kind == "user" and entry.key not in leaving)
     revocations = {entry.key: removal for entry in users if (removal := _revocation(remover, view, entry))}
@@ -44,29 +47,23 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
     """
     if entry.ownership is Ownership.OBSERVED or entry.attributes is None or "groups" in entry.secret:
         return None
-    codec, granted = remover.ledger.codec, groups_of(entry.attributes) - groups_of(entry.original or {})
-    planned = [
-        report.claim
-        for host, step in (view.steps_for(entry) if granted else ())
-        for report in reports_of(view.stack, host, step, codec, with_blobs=False)
-        if report.key == entry.key
-    ]
-    if not (granted := granted - _wanted(planned, granted)):
+    granted = groups_of(entry.attributes) - groups_of(entry.original or {})
+    if not granted:
         return None
-    renewed = {claim.claimant for claim in planned}
-    # The claims whose tasks are known to want no more than the plan shows.
-    conclusive = [
-        claim
-        for claim in entry.claims
-        if (view.is_complete(entry, claim) if claim.claimant in renewed else view.ends(entry, claim))
-    ]
+    planned = _planned_claims(remover, view, entry)
+    granted -= _wanted(planned, granted)
+    if not granted:
+        return None
+    conclusive = _conclusive_claims(view, entry, planned)
     if len(conclusive) < len(entry.claims):  # any other group may have come from one of the other tasks
         granted &= {group for claim in conclusive for group in watched_groups(claim.watched)}
         granted -= _wanted((claim for claim in entry.claims if claim not in conclusive), granted)
     if entry.ownership is Ownership.ADOPTED:  # without those that a task has found already in place
-        granted &= groups_of(json.loads(remover.ledger.content(entry.kept) or "{}").get("altered", {}))
+        undo_data = json.loads(remover.ledger.content(entry.kept) or "{}")
+        granted &= groups_of(undo_data.get("altered", {}))
     if not granted or any(claim.lifecycle.get("destroy") is False for claim in entry.claims):
         return None
+    # A removal is made in the name of one task: the one that had asked for most of these groups.
     claim = max(conclusive, key=lambda claim: len(granted & watched_groups(claim.watched)))
     judgement = view.judgement(entry, claim)
     return Removal(
@@ -78,6 +75,26 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
         evidence=f"leaves {', '.join(sorted(granted))}; {judgement.reason if judgement else NOT_ASKED_FOR}",
         revoked=tuple(sorted(granted)),
     )
+
+
+def _planned_claims(remover: Remover, view: ScopeView, entry: LedgerEntry) -> list[Claim]:
+    """Return the claims that the plan's tasks will make on the user of `entry`."""
+    return [
+        report.claim
+        for host, step in view.steps_for(entry)
+        for report in reports_of(view.stack, host, step, remover.ledger.codec, with_blobs=False)
+        if report.key == entry.key
+    ]
+
+
+def _conclusive_claims(view: ScopeView, entry: LedgerEntry, planned: Iterable[Claim]) -> list[Claim]:
+    """Return the recorded claims whose tasks are known to want no more than the `planned` claims show."""
+    renewed = {claim.claimant for claim in planned}
+
+    def is_conclusive(claim: Claim) -> bool:
+        return view.is_complete(entry, claim) if claim.claimant in renewed else view.ends(entry, claim)
+
+    return list(filter(is_conclusive, entry.claims))
 
 
 def _wanted(claims: Iterable[Claim], groups: set[str]) -> set[str]:

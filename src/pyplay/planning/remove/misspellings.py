@@ -33,14 +33,18 @@ if TYPE_CHECKING:
 
 
 _OF_THE_PLAYBOOK = (read_log.PRESENT, read_log.TASK)  # the sources that stand for `vars` and for `set_fact`
+_UNDEFINED = ""  # the source of a variable that nothing defines
 
 
 class Misspellings:
-    """Examines the `reads` of a plan. Each comes with its portable form, in which paths are relative to `root`."""
+    """Examines the `reads` of a plan. A read has a variable's name, and the *source* of its value, such as a file.
+
+    `reads` maps each read to its portable form, in which paths are relative to `root`, as they are in the ledger.
+    """
 
     def __init__(self, project: Project, root: str, reads: Mapping[Read, Read]) -> None:
         self._project, self._root = project, root
-        self._reads: defaultdict[str, dict[str, Read]] = defaultdict(dict)  # by variable and source; "" is undefined
+        self._reads: defaultdict[str, dict[str, Read]] = defaultdict(dict)  # by variable and source
         for read, portable in reads.items():
             if read.kind == read_log.VARIABLE:
                 self._reads[portable.name][portable.source] = read
@@ -50,9 +54,12 @@ class Misspellings:
         """Yield the reads that a typo since the run of `record` may have misled, each with a phrase for the user."""
         recorded = sorted(read for read in record.reads if read.kind == read_log.VARIABLE)
         known = {read.name for read in recorded}
+        # A typo where the variable is used.
         for name, by_source in self._reads.items():
-            if "" in by_source and name not in known and (meant := nearest(name, known)):
-                yield by_source[""], f"`{name}` is undefined, and may be a typo of `{meant}`; if it is not, define it"
+            if _UNDEFINED in by_source and name not in known and (meant := nearest(name, known)):
+                phrase = f"`{name}` is undefined, and may be a typo of `{meant}`; if it is not, define it"
+                yield by_source[_UNDEFINED], phrase
+        # A typo where it is defined.
         for _, name, source in recorded:
             if source and name in self._reads:
                 yield from self._mistyped_in(source, name, known)
@@ -67,8 +74,11 @@ class Misspellings:
         if name not in defined:  # any other source is a fallback, unless the user has passed it with this command
             misled = [read for read in by_source.values() if read.source not in (source, read_log.EXTRA_VARS)]
         else:  # an inventory may have the right name for one host, and a typo for another
-            misled = [by_source[""]] if "" in by_source else []
-        if misled and (typo := nearest(name, defined - known - self._reads.keys())):
+            misled = [by_source[_UNDEFINED]] if _UNDEFINED in by_source else []
+        if not misled:
+            return
+        never_read = defined - known - self._reads.keys()
+        if typo := nearest(name, never_read):
             place = "the playbook" if source in _OF_THE_PLAYBOOK else file
             phrase = f"`{typo}` in {place} may be a typo of `{name}`; if it is not, define `{name}` there"
             yield from ((read, phrase) for read in misled)
@@ -78,13 +88,15 @@ class Misspellings:
         if file in _OF_THE_PLAYBOOK:
             loader = self._project.loader
             tasks = loader.tasks.values()
-            written = [each.vars for each in (*loader.plays.values(), *tasks)]
-            written += (layer for task in tasks for layer in (*task.block_vars, *task.include_params))
-            written += (role.params for role in loader.roles.values())
-            return _keys_in(written).union(*map(names_set_by, tasks))
-        path, inventory = os.path.normpath(Path(self._root, file)), self._project.inventory
+            definitions = [play_or_task.vars for play_or_task in (*loader.plays.values(), *tasks)]
+            definitions += (layer for task in tasks for layer in (*task.block_vars, *task.include_params))
+            definitions += (role.params for role in loader.roles.values())
+            return _keys_in(definitions).union(*map(names_set_by, tasks))
+        path = os.path.normpath(Path(self._root, file))
+        inventory = self._project.inventory
         if path in inventory.parsed:  # it need not be YAML
-            return {name for each in (*inventory.hosts.values(), *inventory.groups.values()) for name in each.vars}
+            hosts_and_groups = (*inventory.hosts.values(), *inventory.groups.values())
+            return {name for owner in hosts_and_groups for name in owner.vars}
         with suppress(AuthorError, OSError):
             if Path(path).is_file():
                 return _keys_in(self._project.loader.read_file(path))

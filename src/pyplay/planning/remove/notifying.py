@@ -66,20 +66,17 @@ def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> 
         return analyses_of(project, plays).handlers(next(play for play in plays if play.address == address))
 
     def resolved(removal: Removal) -> Removal:
-        found: dict[tuple[str, str, str], None] = {}
-        for claim in removal.claims:
+        handlers: dict[tuple[str, str, str], None] = {}  # an ordered set of (host, play, name)
+        for claim in removal.claims:  # the ledger's record of each task that managed the resource
             plays = plan.hosts.get(claim.host, HostPlan()).plays
-            # The task's own play comes first. It may have been renamed.
-            plays = sorted(plays, key=lambda play, claim=claim: not claim.address.startswith(play + SEPARATOR))
+            own_plays = [play for play in plays if claim.address.startswith(play + SEPARATOR)]
+            searched = [*own_plays, *plays]  # the others count, too, since the task's play may have been renamed
             for name in claim.notify:
-                if play := next((play for play in plays if handlers_of(play).has_handler(name)), None):
-                    found[claim.host, play, name] = None
-        notified = {name for _, _, name in found}
-        return replace(
-            removal,
-            handlers=tuple(found),
-            unnotified=tuple(each for each in removal.unnotified if each not in notified),
-        )
+                if play := next((play for play in searched if handlers_of(play).has_handler(name)), None):
+                    handlers[claim.host, play, name] = None
+        notified = {name for _, _, name in handlers}
+        unnotified = tuple(name for name in removal.unnotified if name not in notified)
+        return replace(removal, handlers=tuple(handlers), unnotified=unnotified)
 
     return [resolved(removal) if removal.unnotified else removal for removal in naming_handlers(removals)]
 
@@ -91,7 +88,8 @@ class PruneHandlers(Observer):
     """
 
     def __init__(self, remover: Remover, recording: Recording, removals: Sequence[Removal]) -> None:
-        self._remover, self._recording, self._planned = remover, recording, _pending_for(removals)
+        self._remover, self._recording = remover, recording
+        self._planned = _pending_for(removals)
         self._earlier = read_pending(recording.ledger, recording.stack) if self._planned else {}
         self._answers: Mapping[tuple[str, str], object] = {}
         add_pending(recording.ledger, recording.stack, self._planned)
@@ -102,13 +100,15 @@ class PruneHandlers(Observer):
         `answers` are those that the apply has got for `vars_prompt`, by the play's address and the variable.
         """
         self._answers = answers
-        project, recording, due = self._remover.project, self._recording, _pending_for(self._remover.done)
+        project, recording = self._remover.project, self._recording
+        due = _pending_for(self._remover.done)
 
         def save(pending: Mapping[str, Mapping[str, str]]) -> None:
+            """Store `pending` in the ledger, together with what was pending before the prune."""
             by_host = {host: {**self._earlier.get(host, {}), **pending[host]} for host in pending}
             write_pending(recording.ledger, recording.stack, by_host)
 
-        save({host: due.get(host, {}) for host in self._planned})
+        save({host: due.get(host, {}) for host in self._planned})  # drops those of removals that did not happen
         if not due:
             return 0
         addresses = {play for removal in self._remover.done for _, play, _ in removal.handlers}
@@ -130,8 +130,10 @@ class PruneHandlers(Observer):
             pending.end_includes(() if code else due)
         finally:
             pending.write()
-        if left := sorted(host for host in due if pending.of(host)):
-            self._remover.print_line(f"Handlers are still pending on {', '.join(left)}; the next apply runs them.")
+        if waiting_hosts := sorted(host for host in due if pending.of(host)):
+            self._remover.print_line(
+                f"Handlers are still pending on {', '.join(waiting_hosts)}; the next apply runs them."
+            )
         return code
 
     def _without_tasks(self, context: RunContext) -> AbstractContextManager[RunContext]:
@@ -164,7 +166,9 @@ def _no_task(_task: Task) -> bool:
 
 
 def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
+    """Return the notifications of `removals` by host, in the form in which the ledger stores pending ones."""
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
-    for host, _, name in (handler for removal in removals for handler in removal.handlers):
-        pending[host] |= notifications((name,))
+    for removal in removals:
+        for host, _play, name in removal.handlers:
+            pending[host] |= notifications((name,))
     return dict(pending)

@@ -9,6 +9,9 @@ other task has a *gap*, a phrase for the user that says what is missing. A gap s
 
 It spreads through groups and includes in the same way. A skipped task has no step, so it gets a *stand-in*: a step that
 holds what its text says about its resource. `possible_owners` matches those with the ledger's resources.
+
+A *step* is the plan's entry for one task or loop item. An *address* names a task across runs, as in `site.yml > Web >
+Sites`. To *doubt* a variable is to note why its value may not be what the user means.
 """
 
 from __future__ import annotations
@@ -77,6 +80,21 @@ class Include(NamedTuple):
     content: str
 
 
+class _IncludedTask(NamedTuple):
+    """A task of an include, or the include itself. `is_unread` marks an include whose tasks cannot be determined."""
+
+    task: Task
+    is_unread: bool = False
+
+
+class _Candidate(NamedTuple):
+    """A task that is open on a host unless its `gap` is empty, and whether it has run there."""
+
+    task: Task
+    gap: str
+    has_run: bool = False
+
+
 class LoadedTasks:
     """The tasks that a plan has loaded. Create it before `OpenTasks` loads more."""
 
@@ -87,12 +105,14 @@ class LoadedTasks:
         self.handlers = dict.fromkeys(task for blocks in sections for task in tasks_of(blocks))
         self.addresses = {stable_address(task.address) for task in self.tasks}
         self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
-        self.reads, self.roles = set(project_reads(project)), list(loader.roles.values())
+        self.reads = set(project_reads(project))  # those that have decided which tasks the project has
+        self.roles = list(loader.roles.values())
 
     def include_of(self, address: str) -> Include | None:
         """Return the innermost include around `address`."""
         parts = address.split(SEPARATOR) if self.includes else []
         for end in range(len(parts) - 1, 0, -1):
+            # `stable_address` drops the loop item of an include only if a separator follows it.
             include = stable_address(SEPARATOR.join(parts[:end]) + SEPARATOR).removesuffix(SEPARATOR)
             if include in self.includes:
                 return Include(include, SEPARATOR.join(parts[: end + 1]))
@@ -118,20 +138,21 @@ class OpenTasks:
         missing_inputs: MissingInputs,
         limit: str,
     ) -> None:
-        self._loader, self._plan, self._trace, self._loaded, self._limit = project.loader, plan, trace, loaded, limit
+        self._loader = project.loader
+        self._plan, self._trace, self._loaded, self._limit = plan, trace, loaded, limit
         self._doubts = doubts = Doubts(project, trace, missing_inputs, limit)
         self._recorded_conditions = missing_inputs.conditions
-        state = min((read.name for read in loaded.reads if read.kind == STATE), default="")
-        self.missing_tasks = doubts.about_sources(loaded.reads) or (state and f"in an import, {state}")
+        self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
         doubts.all_variables = doubts.all_variables or self.missing_tasks
-        self._included: dict[Task, list[tuple[Task, bool]]] = {}
+        self._included: dict[Task, list[_IncludedTask]] = {}
         self._by_host: dict[str, list[OpenTask]] = {}
         self._stand_ins: dict[tuple[Task, str], list[OpenTask]] = {}
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._gaps: dict[Evaluation, str] = {}
         self._name_gaps: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
-        self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)  # see `Trace`
+        # The trace has a meta task only if that has ended a host, a role or a play.
+        self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)
         if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
             doubts.groups = doubts.groups or limit
         self._doubt_unevaluated_tasks()
@@ -184,25 +205,32 @@ class OpenTasks:
             self._name_gaps[evaluation] = doubt_about(evaluation.reads.item_names)
             # An include that runs only by accident loses no task, but may override variables with fallbacks.
             if task.kind in _INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
-                inside = (each for each in self._loaded.tasks if each.address.startswith(task.address))
+                inside = (other for other in self._loaded.tasks if other.address.startswith(task.address))
                 self._pass_on(inside, doubt, may_load=False)
             return
         affected = [task]
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
             doubts.play_hosts = doubts.play_hosts or gap
-            affected = [each for each in self._loaded.tasks if each.play_id == play.id and each not in self._earlier]
+            affected = [
+                other for other in self._loaded.tasks if other.play_id == play.id and other not in self._earlier
+            ]
         elif task.kind in _INCLUDES:
-            included = self._with_included(task)
-            affected = [inner for inner, _ in included]
+            affected = [included.task for included in self._with_included(task)]
             doubts.add_results(affected)
-            roles = {each.role.path: each.role for each in affected[1:] if each.role and task.args.get("public")}
-            for role in roles.values():
-                doubts.variables |= {
-                    name: f"`{name}` comes from a role, and {gap}" for name in (*role.defaults, *role.vars)
-                }
-            if any(is_unread for _, is_unread in included):
-                doubts.all_variables = doubts.all_variables or f"'{task.label}' may include other tasks, and {gap}"
+            self._doubt_included_variables(task, gap)
         self._pass_on(affected, gap, may_load=evaluation.unfinished is not Verdict.CONTINGENT)
+
+    def _doubt_included_variables(self, include: Task, gap: str) -> None:
+        """Doubt the variables that the open `include` brings: those of public roles, or all if it cannot be read."""
+        doubts = self._doubts
+        itself, *inside = self._with_included(include)
+        if include.args.get("public"):
+            roles = {task.role.path: task.role for task, _ in inside if task.role}
+            for role in roles.values():
+                for name in (*role.defaults, *role.vars):
+                    doubts.variables[name] = f"`{name}` comes from a role, and {gap}"
+        if itself.is_unread or any(included.is_unread for included in inside):
+            doubts.all_variables = doubts.all_variables or f"'{include.label}' may include other tasks, and {gap}"
 
     def _pass_on(self, tasks: Iterable[Task], gap: str, *, may_load: bool = True) -> None:
         """Doubt the variables and groups that `tasks` set. With `may_load`, also those that they do not name."""
@@ -233,81 +261,88 @@ class OpenTasks:
         """Return the tasks that are open on `host`."""
         if host not in self._by_host:
             steps = self._plan.hosts.get(host, HostPlan()).steps
-            found = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
-            loops = filter(self._name_gaps.get, self._trace.by_host.get(host, {}).values())
-            found += (OpenTask(_stand_in(each.task), self._name_gaps[each], settled_loop=each.reads) for each in loops)
-            self._by_host[host] = [*found, *self.stand_ins(host)]
+            open_steps = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
+            loops_with_doubtful_names = [
+                OpenTask(_stand_in(evaluation.task), gap, settled_loop=evaluation.reads)
+                for evaluation in self._trace.by_host.get(host, {}).values()
+                if (gap := self._name_gaps.get(evaluation))
+            ]
+            self._by_host[host] = [*open_steps, *loops_with_doubtful_names, *self.stand_ins(host)]
         return self._by_host[host]
 
     def stand_ins(self, host: str) -> Iterator[OpenTask]:
         """Yield a stand-in for each task that is open on `host`, and for the tasks that it may include."""
-        for task, gap, has_run in self._with_gaps(host):
+        for task, gap, has_run in self._candidates(host):
             if not gap:
                 continue
             if has_run and task.loop is None and task.kind in _INCLUDES:
                 yield OpenTask(_stand_in(task), gap, is_unread=True, is_settled_inside=True)
                 continue
             if (task, gap) not in self._stand_ins:
-                tasks = [(task, False)] if task in self._loaded.handlers else self._with_included(task)
-                self._stand_ins[task, gap] = [
-                    OpenTask(
-                        replace(_stand_in(each), handler=task in self._loaded.handlers),
-                        gap,
-                        is_unread,
-                        skipped_include="" if each is task or has_run else task.address,
-                    )
-                    for each, is_unread in tasks
-                ]
+                self._stand_ins[task, gap] = list(self._new_stand_ins(task, gap, has_run=has_run))
             yield from self._stand_ins[task, gap]
 
-    def _with_gaps(self, host: str) -> Iterator[tuple[Task, str, bool]]:
-        """Yield each task that may be open on `host`, its gap or "", and whether it has run there."""
-        evaluations, plays = self._trace.by_host.get(host, {}), self._plan.hosts.get(host, HostPlan()).plays
+    def _new_stand_ins(self, task: Task, gap: str, *, has_run: bool) -> Iterator[OpenTask]:
+        if task in self._loaded.handlers:
+            yield OpenTask(replace(_stand_in(task), handler=True), gap)
+            return
+        for inner, is_unread in self._with_included(task):
+            skipped_include = "" if inner is task or has_run else task.address
+            yield OpenTask(_stand_in(inner), gap, is_unread, skipped_include=skipped_include)
+
+    def _candidates(self, host: str) -> Iterator[_Candidate]:
+        """Yield the tasks that may be open on `host`: first those that it has evaluated, and then the others."""
+        evaluations = self._trace.by_host.get(host, {})
         for evaluation in evaluations.values():
             if self._gaps[evaluation] and evaluation.task not in self._loaded.handlers:
-                yield evaluation.task, self._gaps[evaluation], not (evaluation.is_skipped or evaluation.unfinished)
-        entered, uses = entered_by(evaluations), {_role_use(each.task) for each in evaluations.values()}
+                has_run = not (evaluation.is_skipped or evaluation.unfinished)
+                yield _Candidate(evaluation.task, self._gaps[evaluation], has_run)
+        plays = self._plan.hosts.get(host, HostPlan()).plays
+        entered = entered_by(evaluations)
+        role_uses = {_role_use(evaluation.task) for evaluation in evaluations.values()}
         was_cut_short = host in self._trace.failures or self._has_ended_early
         for task in self._loaded.tasks:
             is_in_play = self._loader.plays[task.play_id].address in plays
             if task in self._loaded.handlers:
-                yield task, _ONLY_IF_NOTIFIED, False
+                yield _Candidate(task, _ONLY_IF_NOTIFIED)
             elif task.address in evaluations or task.kind is TaskKind.META:
                 continue
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
-                yield task, self._gap_of_run_once(task), False
+                yield _Candidate(task, self._gap_of_run_once(task))
             elif not is_in_play:
                 if gap := self._doubts.patterns[task.play_id]:
-                    yield task, f"its host is not in the play, but {gap}", False
-            elif task.role is None or _role_use(task) not in uses:  # a role that is listed twice runs once
+                    yield _Candidate(task, f"its host is not in the play, but {gap}")
+            elif task.role is None or _role_use(task) not in role_uses:  # a role that is listed twice runs once
                 include = self._loaded.include_of(task.address)
                 if include is None or include.content in entered or was_cut_short:
-                    yield task, _NOT_REACHED, False
+                    yield _Candidate(task, _NOT_REACHED)
 
     def _gap_of_run_once(self, task: Task) -> str:
         """Return the gap of a `run_once` task on the hosts that did not run it."""
-        own = [each for each in self._trace.evaluations if each.task is task]
-        is_off = all(each.is_skipped and not self._gaps[each] for each in own)
-        return self._limit or ("" if is_off else "it has `run_once`, and was evaluated on another host")
+        evaluations = [evaluation for evaluation in self._trace.evaluations if evaluation.task is task]
+        is_switched_off = all(evaluation.is_skipped and not self._gaps[evaluation] for evaluation in evaluations)
+        return self._limit or ("" if is_switched_off else "it has `run_once`, and was evaluated on another host")
 
-    def _with_included(self, task: Task, outer: tuple[str, ...] = ()) -> list[tuple[Task, bool]]:
-        """Return `task` and the tasks that it includes, each with whether it is an include that cannot be read.
+    def _with_included(self, task: Task, outer: tuple[str, ...] = ()) -> list[_IncludedTask]:
+        """Return `task`, followed by the tasks that it includes at any depth.
 
         The ledger may have recorded those tasks under other addresses. `outer` stops an include that includes itself.
         """
         if task.kind not in _INCLUDES or task.origin.shown in outer:
-            return [(task, False)]
+            return [_IncludedTask(task)]
         if task not in self._included:
             tasks = self._load(task)
-            inner = (pair for each in tasks or () for pair in self._with_included(each, (*outer, task.origin.shown)))
-            self._included[task] = [(task, tasks is None), *inner]
+            included = [_IncludedTask(task, is_unread=tasks is None)]
+            for inner in tasks or ():
+                included += self._with_included(inner, (*outer, task.origin.shown))
+            self._included[task] = included
         return self._included[task]
 
     def _load(self, include: Task) -> list[Task] | None:
         """Return the tasks that `include` would load, or None if its name is a template or it cannot be loaded."""
         args = include.args
         name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
-        options = {key: args[key] for key in ("tasks_from",) if key in args}
+        options = {"tasks_from": args["tasks_from"]} if "tasks_from" in args else {}
         if not isinstance(name, str) or any(map(is_template, (name, *options.values()))):
             return None
         try:
@@ -317,6 +352,12 @@ class OpenTasks:
             return tasks_of(self._loader.load_tasks(name, include))
         except AuthorError:
             return None
+
+
+def _doubt_about_imports(loaded: LoadedTasks) -> str:
+    """Return a phrase if an import has read something that is not known to be configuration, and otherwise ""."""
+    phrase = min((read.name for read in loaded.reads if read.kind == STATE), default="")
+    return f"in an import, {phrase}" if phrase else ""
 
 
 def _loads_any_name(task: Task) -> bool:

@@ -27,9 +27,10 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
     contains `resource` itself.
     """
     needs = set(stated)
-    paths = [item.identity for item in (resource, *needs) if kind_of(item.kind).is_container]
+    paths = [candidate.identity for candidate in (resource, *needs) if kind_of(candidate.kind).is_container]
     if resource.kind == "mount":
-        paths.append(resource.identity.partition("#")[2])
+        _fstab, _, mount_point = resource.identity.partition("#")
+        paths.append(mount_point)
     elif resource.kind != "path":
         paths.append(resource.file)
     for path in paths:
@@ -50,18 +51,22 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
 
     This is a topological sort (Kahn's algorithm): a removal is ready once all that depend on it have been placed.
     """
-    ranked = sorted(removals, key=lambda item: (kind_of(item.key.kind).rank, -item.claim.order, item.key))
-    numbers = {item.key.id: number for number, item in enumerate(ranked)}
-    needs = [[numbers[need] for need in needs_of(item.key.id, item.entry.needs) if need in numbers] for item in ranked]
-    dependent_count = Counter(need for item in needs for need in item)
+    ranked = sorted(removals, key=lambda removal: (kind_of(removal.key.kind).rank, -removal.claim.order, removal.key))
+    # From here on, a removal is its number in `ranked`. Of those that are ready, the lowest goes first.
+    numbers = {removal.key.id: number for number, removal in enumerate(ranked)}
+    needs: list[list[int]] = []
+    for removal in ranked:
+        dependencies = needs_of(removal.key.id, removal.entry.needs)
+        needs.append([numbers[dependency] for dependency in dependencies if dependency in numbers])
+    dependent_count = Counter(need for needed in needs for need in needed)
     ready = [number for number in range(len(ranked)) if not dependent_count[number]]
-    done: dict[int, None] = {}
-    unplaced = (number for number in range(len(ranked)) if number not in done)
-    while len(done) < len(ranked):
+    placed: dict[int, None] = {}  # an ordered set
+    unplaced = (number for number in range(len(ranked)) if number not in placed)
+    while len(placed) < len(ranked):
         number = heapq.heappop(ready) if ready else next(unplaced)  # needs come from hosts, and may form a cycle
-        done[number] = None
+        placed[number] = None
         for need in needs[number]:
             dependent_count[need] -= 1
-            if not dependent_count[need] and need not in done:
+            if not dependent_count[need] and need not in placed:
                 heapq.heappush(ready, need)
-    return [ranked[number] for number in done]
+    return [ranked[number] for number in placed]

@@ -5,6 +5,9 @@ the claim, and nothing is to be decided. For any other claim, this module asks `
 may still want the resource, and `coverage` what has become of its own task. `evidence.judge` then decides.
 
 It also collects what the plan still manages or uses there, since an orphan stays while something needs it.
+
+A *step* is the plan's entry for one task or loop item. A *stack* is one playbook's share of the ledger. A claim's
+*record* lists the variables and files that were read when it was last renewed.
 """
 
 from __future__ import annotations
@@ -13,7 +16,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change, ResourceId
-from pyplay.planning.record.protection import RULE
+from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.remove.dispositions import PlannedResources
 from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.possible_owners import PossibleOwners
@@ -39,10 +42,11 @@ class ScopeView:
     def __init__(
         self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[LedgerEntry]
     ) -> None:
-        self._coverage, self._entries, self.stack = coverage, entries, coverage.stack
+        self._coverage, self._entries = coverage, entries
+        self.stack = coverage.stack
         self.owners = PossibleOwners(coverage, entries)
         self._addresses: dict[str, set[str]] = {}  # by host
-        self._protected_elsewhere: dict[tuple[Key, str, str], bool] = {}
+        self._claimed_by_others: dict[tuple[Key, str, str], bool] = {}  # by resource, stack and host
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
         self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
@@ -55,7 +59,9 @@ class ScopeView:
         ]
         self._planned_claims = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
         self._managed_ids = {resource.id for _, _, resource in self._managed}
-        self._with_protect_rule = {resource.id for _, step, resource in self._managed if RULE in step.lifecycle}
+        self._with_protect_rule = {
+            resource.id for _, step, resource in self._managed if PREVENT_DESTROY in step.lifecycle
+        }
 
     def manages(self, entry: LedgerEntry) -> bool:
         """Whether a step manages the resource of `entry`."""
@@ -79,24 +85,32 @@ class ScopeView:
     @cached_property
     def wanted(self) -> PlannedResources:
         """The resources that the steps manage or rely on."""
-        wanted, replacing = PlannedResources(), self._coverage.replacing
-        uses = Uses(self._entries)
-        # A task that is skipped because a source has vanished still needs what it uses.
-        claims = ((entry, claim) for entry in self._entries for claim in entry.claims if claim.stack == self.stack)
-        records = dict.fromkeys(self._coverage.records.of(entry, claim) for entry, claim in claims)
-        for open_tasks in dict.fromkeys(map(self._coverage.open_tasks, records)):
-            for step in (task.step for host in self._hosts for task in open_tasks.stand_ins(host)):
-                wanted.used.update(dict.fromkeys(uses.of(step, unknown_prefix=True), step.name))
-        for step in self._local_steps:
-            wanted.used.update(dict.fromkeys(uses.of(step), step.name))
+        wanted = PlannedResources(used=self._used_resources())
         for _, step, resource in self._managed:
             wanted.resources[resource.id] = resource
+            # With `force: false`, `copy` and `template` leave the content of an existing file alone.
             if traits_of(step.action).whole_file and read_boolean((step.arguments or {}).get("force")) is not False:
                 wanted.whole.add(resource.id.identity)
-        for entry in self._entries:
-            if replacing and any(stable_address(claim.address) in replacing for claim in entry.claims):
-                wanted.used.pop(entry.key.id, None)
         return wanted
+
+    def _used_resources(self) -> dict[ResourceId, str]:
+        """Return what tasks rely on without managing it, such as a command's `chdir`, each with a task's name."""
+        replacing = self._coverage.replacing
+        uses = Uses(self._entries)
+        used: dict[ResourceId, str] = {}
+        # A task that is skipped because an input is missing, such as a forgotten `-e`, still needs what it uses.
+        claims = ((entry, claim) for entry in self._entries for claim in entry.claims if claim.stack == self.stack)
+        distinct_records = dict.fromkeys(self._coverage.records.of(entry, claim) for entry, claim in claims)
+        for open_tasks in dict.fromkeys(map(self._coverage.open_tasks, distinct_records)):
+            for host in self._hosts:
+                for task in open_tasks.stand_ins(host):
+                    used |= dict.fromkeys(uses.of(task.step, unknown_prefix=True), task.step.name)
+        for step in self._local_steps:
+            used |= dict.fromkeys(uses.of(step), step.name)
+        for entry in self._entries:  # being used does not save a resource that its own task replaces
+            if replacing and any(stable_address(claim.address) in replacing for claim in entry.claims):
+                used.pop(entry.key.id, None)
+        return used
 
     def ends(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended."""
@@ -111,12 +125,13 @@ class ScopeView:
         claim lasts as long as its task, because hosts report such a resource only once.
         """
         coverage, name = self._coverage, entry.key.id
-        if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._planned_claims:
+        is_renewed = (name, claim.host, claim.address, claim.item) in self._planned_claims
+        if is_renewed or claim.stack != coverage.stack:
             return None
         # It cannot be decrypted, a background job may still be changing it, or its host is not part of this plan.
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
-        has_lost_rule = claim.lifecycle.get(RULE) and name not in self._with_protect_rule
+        has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and name not in self._with_protect_rule
         if has_lost_rule and self._is_managed_elsewhere(entry, claim):
             return None  # `prevent_destroy` stays in force after its task is deleted
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:
@@ -129,7 +144,8 @@ class ScopeView:
         return judgement
 
     def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
-        coverage, gap = self._coverage, self.owners.gap(entry, claim)
+        coverage = self._coverage
+        gap = self.owners.gap(entry, claim)  # why a task may still want the resource, or ""
         if self.manages(entry):  # the resource stays, whatever becomes of this claim
             return coverage.evidence(entry, claim, gap)
         evidence = coverage.evidence(entry, claim, gap or coverage.other_address(entry, claim))
@@ -150,10 +166,12 @@ class ScopeView:
 
     def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""
-        if (key := (entry.key, claim.stack, claim.host)) not in self._protected_elsewhere:
+        key = entry.key, claim.stack, claim.host
+        if key not in self._claimed_by_others:
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
-            self._protected_elsewhere[key] = any(other.present and not other.lifecycle.get(RULE) for other in others)
-        return entry.key.id in self.wanted.resources or self._protected_elsewhere[key]
+            unprotecting = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
+            self._claimed_by_others[key] = any(other.present for other in unprotecting)
+        return entry.key.id in self.wanted.resources or self._claimed_by_others[key]
 
     def _planned_addresses(self, host: str) -> set[str]:
         if host not in self._addresses:

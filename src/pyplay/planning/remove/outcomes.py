@@ -3,6 +3,9 @@
 The ledger can only propose a removal; the host knows whether it is possible. It answers twice. The answer to the trial
 in check mode corrects the plan (`apply_probe`): a file that somebody has edited is left in place, for example. The
 answer to the real call decides what the ledger holds afterwards (`batch_of`).
+
+A ledger entry has a *claim* for each task that manages its resource, and a removal drops the claims that have ended. If
+the resource is kept because another one needs it, a new claim, the *heir*, ties it to that one.
 """
 
 from __future__ import annotations
@@ -52,22 +55,18 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
     if removal.disposition is Disposition.KEEP and removal.heir is None:
         return entry
-    if removal.revoked:
+    if removal.revoked:  # a user who has only left some groups
         groups = sorted(groups_of(entry.attributes or {}).difference(removal.revoked))
         return replace(entry, attributes={**(entry.attributes or {}), "groups": groups})
     claims = other_claims(entry, removal.claims)
     if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
         claims += (removal.heir,)
-    if removal.changes:
+    if removal.changes:  # nothing of pyplay's changes is left to undo
         return replace(
             entry, claims=claims, attributes=removal.former, ownership=Ownership.OBSERVED, original=None, kept=""
         )
-    if (
-        removal.disposition is Disposition.RELEASE
-        and not claims
-        and removal.claim.present
-        and entry.attributes is not None
-    ):
+    should_exist = removal.claim.present and entry.attributes is not None
+    if removal.disposition is Disposition.RELEASE and should_exist and not claims:
         return entry  # the task that was to take it over did not run
     return replace(entry, claims=claims)
 
@@ -85,14 +84,14 @@ def batch_of(
     for removal, outcome in completed:
         # Removing a line changes its file's digest. The file's own entry must follow, or that would show as drift.
         if outcome.edited:
-            path, old, new = outcome.edited
+            path, old_digest, new_digest = outcome.edited
             key = Key(removal.key.scope, "path", path)
             file = after.get(key) or entries.get(key)
-            if file is not None and file.attributes is not None and file.attributes.get("content") == old:
-                after[key] = replace(file, attributes={**file.attributes, "content": new})
+            if file is not None and file.attributes is not None and file.attributes.get("content") == old_digest:
+                after[key] = replace(file, attributes={**file.attributes, "content": new_digest})
         if removal.key in entries:
             after[removal.key] = update_entry(after.get(removal.key, entries[removal.key]), removal)
     altered = [entry for key, entry in after.items() if entry != entries[key]]
     return Transaction(
-        put=[item for item in altered if item.claims], remove=[item for item in altered if not item.claims]
+        put=[entry for entry in altered if entry.claims], remove=[entry for entry in altered if not entry.claims]
     )

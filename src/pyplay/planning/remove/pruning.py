@@ -5,6 +5,9 @@ tried on the hosts in check mode. A plan that has not seen the whole playbook, a
 
 `prune` runs after the tasks of the apply, and only if they have succeeded: a renamed file must not go before its
 successor is there. It checks each orphan against the ledger again, since an undecided task may have claimed it.
+
+The ledger has a *claim* for each task that manages a resource, and groups resources by *scope*: the machine or server
+that has them. To *probe* a removal is to try it in check mode. A `RELEASE` drops claims, and touches no host.
 """
 
 from __future__ import annotations
@@ -105,20 +108,30 @@ def _probe_removals(
     `replaced` holds the removals that replacements need, and their resources are dropped from the orphans. The orphans
     are probed only with `--prune`.
     """
-    taken = {removal.key for removal in replaced}
+    replaced_keys = {removal.key for removal in replaced}
     others = tuple(
-        each for each in orphans.removals if each.key not in taken or each.disposition is Disposition.RELEASE
+        removal
+        for removal in orphans.removals
+        if removal.key not in replaced_keys or removal.disposition is Disposition.RELEASE
     )
     if not orphans.prunes:
-        return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
-    groups, entries = by_scope(others).items(), remover.ledger.entries
-    refuse(error for scope, group in groups for error in check_removals(group, entries(scope), "--prune"))
+        probed_replaced = remover.probe(replaced) if replaced else ()
+        return replace(orphans, removals=others), probed_replaced
+    _check_prevent_destroy(remover.ledger, others)
     _check_max_prune(remover.project, others)
     probed = remover.probe([*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
-        probed = tuple(each if kind_of(each.key.kind).is_part else replace(each, diff=None) for each in probed)
+        probed = tuple(
+            removal if kind_of(removal.key.kind).is_part else replace(removal, diff=None) for removal in probed
+        )
     probed_replaced, probed_orphans = probed[: len(replaced)], probed[len(replaced) :]
     return replace(orphans, removals=tuple(with_actions(probed_orphans))), probed_replaced
+
+
+def _check_prevent_destroy(ledger: Ledger, removals: Sequence[Removal]) -> None:
+    """Raise ProtectedError if `prevent_destroy` forbids one of `removals`."""
+    groups = by_scope(removals).items()
+    refuse(error for scope, group in groups for error in check_removals(group, ledger.entries(scope), "--prune"))
 
 
 def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
@@ -128,21 +141,23 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     if restricting_option(project) or plan.undecided_plays or not plan.is_complete:
         reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
         return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ()), []
-    removals, unproven, undecided = list[Removal](), list[Removal](), set[str]()
+    removals, unproven = list[Removal](), list[Removal]()
+    undecided: set[str] = set()  # the names of tasks
     unwanted: list[ClaimId] = []
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     acting_hosts = _hosts_acting_in_scopes(plan)
+    # The entries of a *void* scope may describe another machine than the one that has its name now.
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
-        entries, decided = ledger.entries(scope).values(), list[Removal]()
+        entries = ledger.entries(scope).values()
         view = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
-        if view.has_ended_claims():
-            decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
-        removals += with_revocations(remover, view, entries, [_explained(project, view, each) for each in decided])
+        removals += _removals_in_scope(remover, view, entries)
         unwanted += (
             (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
         )
+        if not prunes:
+            continue
         staying = list[Removal]()
-        for kept in _unproven(view, entries) if prunes else ():
+        for kept in _unproven(view, entries):
             if (name := view.owners.undecided_task(kept.entry, kept.claim)) is None:
                 staying.append(kept)
             elif kept.entry.ownership is not Ownership.OBSERVED:
@@ -153,16 +168,27 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     if prunes:
         notes += stack_notes(project, ledger, basis.stack, removals)
         notes += _untracked_modules_note(plan)
-    unwanted += ((each.claim.host, each.claim.order) for each in removals if each.revoked)
+    unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)
     orphans = Orphans(
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
     return orphans, unproven
 
 
+def _removals_in_scope(remover: Remover, view: ScopeView, entries: Collection[LedgerEntry]) -> list[Removal]:
+    """Return the removals for the ended claims among `entries`, and for the groups that users have to leave."""
+    project = remover.project
+    decided: list[Removal] = []
+    if view.has_ended_claims():
+        decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
+    explained = [_explained(project, view, removal) for removal in decided]
+    return with_revocations(remover, view, entries, explained)
+
+
 def _untracked_modules_note(plan: Plan) -> Iterator[str]:
     """Name the third-party modules that report no resources. An item dropped from one of those stays on its host."""
-    steps = [step for _, host in planned_hosts(plan) for step in host.steps if not traits_of(step.action).name]
+    all_steps = (step for _, host in planned_hosts(plan) for step in host.steps)
+    steps = [step for step in all_steps if not traits_of(step.action).name]  # only built-in modules have a name there
     probed = (step for step in steps if step.verdict in (Verdict.NONE, Verdict.ACTION))
     untracked = {step.action for step in probed if not (step.harmless or step.handler)}
     untracked -= {step.action for step in steps if any(step.resources)}
@@ -181,11 +207,12 @@ def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Rem
     """
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
-    named = [[kept.entry] for kept in listed]
-    for entry in (kept.entry for kept in staying if kept.key.id not in positions):
+    entries_by_command = [[kept.entry] for kept in listed]
+    observed = (kept.entry for kept in staying if kept.key.id not in positions)
+    for entry in observed:
         if needed := [positions[need] for need in needs_of(entry.key.id, entry.needs) if need in positions]:
-            named[min(needed)].append(entry)
-    for kept, entries in zip(listed, named, strict=True):
+            entries_by_command[min(needed)].append(entry)
+    for kept, entries in zip(listed, entries_by_command, strict=True):
         yield replace(kept, command=removal_command(project.request, entries))
 
 
@@ -243,7 +270,7 @@ def prune(
 
     `code` is the exit code of the tasks; unless that is 0, nothing is removed. Nor are the orphans of the `unfinished`
     hosts, on which the apply has not made all planned changes, for example because a failure was rescued. `answers` are
-    those of `Applier`.
+    those that the apply has got for `vars_prompt`.
     """
     remover = Remover(project, console, recording.ledger)
     if code:
@@ -256,12 +283,14 @@ def prune(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
         )
         return 0
-    waiting = {
-        each.key.scope: each.claim.host for each in orphans.removals if each.changes and each.claim.host in unfinished
+    unfinished_by_scope = {
+        removal.key.scope: removal.claim.host
+        for removal in orphans.removals
+        if removal.changes and removal.claim.host in unfinished
     }
-    for host in sorted(set(waiting.values())):
+    for host in sorted(set(unfinished_by_scope.values())):
         remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
-    due = [removal for removal in orphans.removals if removal.key.scope not in waiting]
+    due = [removal for removal in orphans.removals if removal.key.scope not in unfinished_by_scope]
     removals = list(recheck_orphans(remover, due, recording.run))
     handlers = PruneHandlers(remover, recording, removals)
     code, counts = remover.carry_out(removals, recording.stack, "prune")
@@ -281,7 +310,9 @@ def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
         return any(run.serial > recording.planned_serial and run.name != recording.run for run in runs)
 
     current = (
-        each for each in orphans.removals if each.disposition is not Disposition.RELEASE or not is_outdated(each)
+        removal
+        for removal in orphans.removals
+        if removal.disposition is not Disposition.RELEASE or not is_outdated(removal)
     )
     return replace(orphans, removals=tuple(current))
 
@@ -304,15 +335,21 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
         planned = [_unless_gone(removal, entries.get(removal.key), run) for removal in group]
         applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
-        for removal in (removal for removal in planned if removal.changes):
-            now, then = entries.get(removal.key), removal.entry
-            if removal.revoked:
-                has_changed = now is None or not is_still_revoked(removal, now, run)
-            else:
-                has_changed = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
-            if has_changed or (removal.disposition is Disposition.REMOVE and removal.key.id in needed):
-                reason = f"{describe(then)} is no longer an orphan"
+        changing = (removal for removal in planned if removal.changes)
+        for removal in changing:
+            is_needed = removal.disposition is Disposition.REMOVE and removal.key.id in needed
+            if is_needed or _has_changed(removal, entries.get(removal.key), run):
+                reason = f"{describe(removal.entry)} is no longer an orphan"
                 remover.report_deviation(f"{scope} no longer matches the plan, and was not pruned: {reason}")
                 break
         else:
             yield from planned
+
+
+def _has_changed(removal: Removal, current: LedgerEntry | None, run: str) -> bool:
+    """Whether the ledger's `current` entry no longer justifies the planned `removal`."""
+    if current is None:
+        return True
+    if removal.revoked:
+        return not is_still_revoked(removal, current, run)
+    return (current.claims, current.ownership) != (removal.entry.claims, removal.entry.ownership)

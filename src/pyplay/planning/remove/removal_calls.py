@@ -7,7 +7,8 @@ This code runs in a worker as a *direct call*, a series of module calls without 
 
 A real run stops at the first resource that is not removed, because that one may need those that come after it.
 
-`kept` is the data that was saved for undoing a change. `ledger/resources/kept.py` explains its keys.
+A removal's *claim* is the ledger's record of the task that made the resource. Its *route* has the variables that chose
+the task's user, such as `ansible_become_user`. `ledger/resources/kept.py` explains the keys of the *undo data*.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from pyplay.ledger.machines import may_use
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.kept import PLACE, merge_undo_data, with_texts
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
+from pyplay.planning.model.removals import Disposition, Neighbours, Removal, RemovalAnswer, Status
 from pyplay.planning.record.examine import place_of
 from pyplay.planning.record.protocol import IDS, readers_of
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
@@ -72,7 +73,7 @@ class RemovalCall:
     def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, diff: bool = False) -> None:
         self._diff = diff
         self._ledger, self._removals, self._check = ledger, removals, check
-        self._leaving = {each.key.id for each in removals}
+        self._leaving = {removal.key.id for removal in removals}
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
@@ -88,7 +89,7 @@ class RemovalCall:
             except (AuthorError, BecomeError, RunnerError) as error:
                 answers = [failure({"msg": error})] * len(removals)
             outcomes += answers
-            stops = any(each.halts or each.status in _STOPS for each in answers)
+            stops = any(answer.halts or answer.status in _STOPS for answer in answers)
             if len(answers) < len(removals) or (stops and not self._check):
                 break
         return outcomes
@@ -103,21 +104,28 @@ class RemovalCall:
         first = removals[0]
         if (route := self._safe_route(first)) is None:
             return [RemovalAnswer(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
-        seen, known = await connect.identify(route), self._ledger.document(MACHINE, first.machine).body
-        if not all(may_use(known, seen, each.key, each.claim) for each in removals):
+        identity = await connect.identify(route)
+        recorded_machine = self._ledger.document(MACHINE, first.machine).body
+        if not all(may_use(recorded_machine, identity, removal.key, removal.claim) for removal in removals):
             return [RemovalAnswer(Status.FAILED, _OTHER_MACHINE)] * len(removals)
-        for each in removals:
-            connect(route).check_allowed(each.claim.module)
-        before, halts = await _run_actions(connect, self._ledger, () if self._check else first.before)
+        for removal in removals:
+            connect(route).check_allowed(removal.claim.module)
+
+        actions_before = () if self._check else first.before
+        complaints, halts = await _run_actions(connect, self._ledger, actions_before)
         if halts:
-            return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=before, halts=True)]
+            return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=complaints, halts=True)]
+
         if items:
-            *others, answer = await self._remove_directly(connect(route, check_mode=self._check), items)
+            answers = await self._remove_directly(connect(route, check_mode=self._check), items)
         else:
-            others, answer = [], await self._remove_by_module(connect, first)
-        done = len(others) + 1 == len(removals) and not any(each.status in _STOPS for each in (*others, answer))
-        after, halts = await _run_actions(connect, self._ledger, () if self._check or not done else removals[-1].after)
-        return [*others, replace(answer, complaints=(*before, *after), halts=halts)]
+            answers = [await self._remove_by_module(connect, first)]
+
+        are_all_done = len(answers) == len(removals) and not any(answer.status in _STOPS for answer in answers)
+        actions_after = removals[-1].after if are_all_done and not self._check else ()
+        later_complaints, halts = await _run_actions(connect, self._ledger, actions_after)
+        answers[-1] = replace(answers[-1], complaints=(*complaints, *later_complaints), halts=halts)
+        return answers
 
     def _safe_route(self, removal: Removal) -> Mapping[str, Any] | None:
         """Return the route that `removal` takes, or None if the resource must be left in place.
@@ -125,45 +133,51 @@ class RemovalCall:
         A user other than root can forge the reports of their tasks. Such a report must not decide what another user
         writes or deletes.
         """
-        kept, claim = self._undo_data(removal), removal.claim
+        undo_data, claim = self._undo_data(removal), removal.claim
         is_path = removal.key.kind == "path" and _is_direct(removal)
         if removal.disposition is Disposition.REMOVE and not kind_of(removal.key.kind).is_part:
             # For a path, the host checks that it belongs to the user who claims to have created it.
-            return claim.route if is_path or not _other_creator(removal, kept) else None
-        # Restoring writes recorded data. Collect the users who could have chosen that data.
-        users = set(kept.get("users", ()))
+            return claim.route if is_path or not _other_creator(removal, undo_data) else None
+        authors = self._authors_of_former_state(removal, undo_data, is_path=is_path)
+        if authors <= _users_in_control(claim):
+            return claim.route
+        # If all of it comes from the file's owner, the file is restored with that user's own rights.
+        user = cast("str | None", undo_data.get("first_user"))
+        if is_path and authors == {user} and (removal.entry.attributes or {}).get("owner") == user:
+            return next((other.route for other in removal.claims if other.limited_user == user), None)
+        return None
+
+    def _authors_of_former_state(self, removal: Removal, undo_data: JsonObject, *, is_path: bool) -> set[str]:
+        """Return the users other than root who could have chosen the recorded data that `removal` writes back."""
+        users = set(undo_data.get("users", ()))
         if removal.entry.kept not in ("", *removal.kept):  # `undo` uses attributes that earlier runs have recorded
             earlier = json.loads(self._ledger.content(removal.entry.kept) or "{}")
             users.update(earlier.get("users", ()))
-            kept = {**kept, "owners": [*kept.get("owners", ()), *earlier.get("owners", ())]}
-        if "owners" in kept and (not is_path or _may_be_set_id(_item(removal, kept)["former"] or {})):
-            users.update(kept["owners"])
-        if users <= _users_in_control(claim):
-            return claim.route
-        # If all of it comes from the file's owner, the file is restored with that user's own rights.
-        user = cast("str | None", kept.get("first_user"))
-        if is_path and users == {user} and (removal.entry.attributes or {}).get("owner") == user:
-            return next((each.route for each in removal.claims if each.limited_user == user), None)
-        return None
+            undo_data = {**undo_data, "owners": [*undo_data.get("owners", ()), *earlier.get("owners", ())]}
+        # `owners` have only changed a path of their own. For that path, they count only if it may be setuid or setgid.
+        if "owners" in undo_data and (not is_path or _may_be_set_id(_item(removal, undo_data)["former"] or {})):
+            users.update(undo_data["owners"])
+        return users
 
     def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
         """Group the removals into calls, and yield a pair (removals, items) for each call.
 
         `items` are the arguments for the undo module. They are empty unless the removals are direct.
         """
-        for (is_direct, route), run in groupby(self._removals, lambda each: (_is_direct(each), self._safe_route(each))):
+        groups = groupby(self._removals, lambda removal: (_is_direct(removal), self._safe_route(removal)))
+        for (is_direct, route), group in groups:
             direct = is_direct and route is not None
             removals: list[Removal] = []
             items: list[dict[str, Any]] = []
             size = 0
-            for removal in run:
-                if removal.before and removals:
+            for removal in group:
+                if removal.before and removals:  # actions can run only between two calls
                     yield removals, items
                     removals, items, size = [], [], 0
                 removals.append(removal)
                 if direct:
                     items.append(_item(removal, self._undo_data(removal)) | {"diff": self._diff})
-                    size += len(json.dumps({**items[-1], "neighbours": None}))
+                    size += len(json.dumps({**items[-1], "neighbours": None}))  # those are sent once for all items
                 is_full = len(items) >= _MAX_CALL_PATHS and removal.key.kind == "path" and not self._check
                 if not direct or removal.after or is_full or size > _MAX_CALL_BYTES:
                     yield removals, items
@@ -180,15 +194,15 @@ class RemovalCall:
         contents = [self._ledger.content(digest) for digest in removal.kept]
         if None in contents:
             return _UNREADABLE
-        kept = reduce(merge_undo_data, (json.loads(each) for each in contents if each), dict[str, Any]())
+        undo_data = reduce(merge_undo_data, (json.loads(text) for text in contents if text), dict[str, Any]())
         try:
-            kept = with_texts(self._ledger, kept)
+            undo_data = with_texts(self._ledger, undo_data)
         except LookupError:
             return _UNREADABLE
-        lost = {name: False for name in ("content", "written") if name in kept.get("lost", ())}
+        lost = {name: False for name in ("content", "written") if name in undo_data.get("lost", ())}
         if _is_copied(removal):
             lost.pop("written", None)
-        return lost | kept
+        return lost | undo_data
 
     def _arguments(self, removal: Removal) -> Mapping[str, Any] | None:
         """Return the arguments of the call that made the resource, or None if they cannot be decrypted.
@@ -208,11 +222,12 @@ class RemovalCall:
         if arguments is None:
             return RemovalAnswer(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
-        kept = self._undo_data(removal)
-        altered = kept.get("altered", removal.entry.attributes or {})
+        undo_data = self._undo_data(removal)
+        altered = undo_data.get("altered", removal.entry.attributes or {})
         if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
+            # The undo module only checks that the group is unused, apart from the users who are about to leave it.
             name = removal.key.identity
-            leaving = [each.key.identity for each in self._users if _leaves_group(each, name)]
+            leaving = [user.key.identity for user in self._users if _leaves_group(user, name)]
             [outcome] = await self._remove_directly(remote, [{"kind": "group", "id": name, "leaving": leaving}])
             if outcome.status is not Status.DONE:
                 return outcome
@@ -258,12 +273,16 @@ def _undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, N
 
 def _arguments_for(items: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return the undo module's arguments. Items that have the same neighbours refer to one list."""
-    shared = {id(item["neighbours"]): item["neighbours"] for item in items if "neighbours" in item}
-    numbers = {key: number for number, key in enumerate(shared)}
+    distinct = {id(item["neighbours"]): item["neighbours"] for item in items if "neighbours" in item}
+    numbers = {key: number for number, key in enumerate(distinct)}
     return {
         "items": [{**item, "neighbours": numbers.get(id(item.get("neighbours")))} for item in items],
-        "neighbours": [[[kind, identity] for identity, kind in each.kinds.items()] for each in shared.values()],
+        "neighbours": [_as_pairs(neighbours) for neighbours in distinct.values()],
     }
+
+
+def _as_pairs(neighbours: Neighbours) -> list[list[str]]:
+    return [[kind, identity] for identity, kind in neighbours.kinds.items()]
 
 
 def _is_copied(removal: Removal) -> bool:
@@ -274,9 +293,13 @@ def _is_copied(removal: Removal) -> bool:
 
 def _leaves_group(user: Removal, group: str) -> bool:
     """Whether the removal `user`, which deletes or restores a user account, takes that user out of `group`."""
-    sides = user.entry.attributes or {}, user.former or {}
-    now, formerly = (group in (each.get("group"), *groups_of(each)) for each in sides)
-    return user.disposition is Disposition.REMOVE or (now and not formerly)
+    is_member = _is_member(user.entry.attributes or {}, group)
+    was_member = _is_member(user.former or {}, group)
+    return user.disposition is Disposition.REMOVE or (is_member and not was_member)
+
+
+def _is_member(user: Attributes, group: str) -> bool:
+    return group in (user.get("group"), *groups_of(user))
 
 
 def _users_in_control(claim: Claim) -> set[str]:
@@ -284,16 +307,17 @@ def _users_in_control(claim: Claim) -> set[str]:
     return {claim.limited_user, claim.route.get("ansible_user", "")}
 
 
-def _other_creator(removal: Removal, kept: JsonObject) -> str:
+def _other_creator(removal: Removal, undo_data: JsonObject) -> str:
     """Return the user who reported that pyplay created the resource, unless that user controls `removal` anyway."""
-    user = kept.get("first_user", "")
+    user = undo_data.get("first_user", "")
     return "" if user in _users_in_control(removal.claim) else user
 
 
 def _may_be_set_id(attributes: Attributes) -> bool:
     """Whether a path with these attributes may be a setuid or setgid program."""
     mode = attributes.get("mode")
-    return attributes.get("type") != "directory" and not (isinstance(mode, str) and re.fullmatch("0?1?[0-7]{3}", mode))
+    is_plain_mode = isinstance(mode, str) and re.fullmatch("0?1?[0-7]{3}", mode)  # at most the sticky bit
+    return attributes.get("type") != "directory" and not is_plain_mode
 
 
 def _is_direct(removal: Removal) -> bool:
@@ -301,13 +325,15 @@ def _is_direct(removal: Removal) -> bool:
     return (removal.rule.remove if removal.disposition is Disposition.REMOVE else removal.rule.restore) is True
 
 
-def _item(removal: Removal, kept: JsonObject) -> dict[str, Any]:
-    """Return the description of a direct removal for the undo module. `kept` is the data saved for undoing it."""
+def _item(removal: Removal, undo_data: JsonObject) -> dict[str, Any]:
+    """Return the description of a direct removal for the undo module."""
     entry, former, applied = removal.entry, removal.former, removal.entry.attributes
-    if entry.key.kind == "path" and applied is not None and "altered" in kept:
-        applied = {**applied, **kept["altered"]}
-        untouched = {name: applied.get(name) for name in ("owner", "group", "mode") if name not in kept["altered"]}
-        former = former and {**former, **{name: value for name, value in untouched.items() if value}}
+    if entry.key.kind == "path" and applied is not None and "altered" in undo_data:
+        altered = undo_data["altered"]
+        applied = {**applied, **altered}
+        if former:  # what pyplay has not altered is not put back
+            untouched = [name for name in ("owner", "group", "mode") if name not in altered and applied.get(name)]
+            former = {**former, **{name: applied[name] for name in untouched}}
     is_home = removal.rule.data and any(need.kind == "user" for need in entry.needs)
     return {
         "kind": entry.key.kind,
@@ -318,8 +344,8 @@ def _item(removal: Removal, kept: JsonObject) -> dict[str, Any]:
         "inventory": removal.contents,
         "applied": applied,
         "former": former,
-        "kept": kept,
-        "creator": _other_creator(removal, kept),
+        "kept": undo_data,
+        "creator": _other_creator(removal, undo_data),
         "neighbours": removal.neighbours,
     }
 
@@ -347,7 +373,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
 
 def _texts(value: Any) -> tuple[str, ...]:
     """Return the strings in a list from a host, limited in number and length."""
-    return tuple(each[:8192] for each in value[:100] if isinstance(each, str)) if is_list(value) else ()
+    return tuple(text[:8192] for text in value[:100] if isinstance(text, str)) if is_list(value) else ()
 
 
 async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: DirectAccess) -> RemovalAnswer:
@@ -355,7 +381,8 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
 
     Nothing is removed unless all of the removals still match the plan.
     """
-    scope, changing = removals[0].key.scope, [each for each in removals if each.changes]
+    scope = removals[0].key.scope
+    changing = [removal for removal in removals if removal.changes]
     entries = ledger.entries(scope)
     for removal in removals:
         now, then = entries.get(removal.key), removal.entry
@@ -367,9 +394,9 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
     answered = zip(changing, outcomes, strict=False)
     completed = [(removal, outcome) for removal, outcome in answered if outcome.status in (Status.DONE, Status.GONE)]
     if len(completed) == len(changing):
-        completed += [(each, RemovalAnswer(Status.DONE)) for each in removals if not each.changes]
+        completed += [(removal, RemovalAnswer(Status.DONE)) for removal in removals if not removal.changes]
     update(ledger, lambda: batch_of(ledger.entries(scope), completed))
-    complaints = tuple(text for each in outcomes for text in each.complaints)
+    complaints = tuple(text for outcome in outcomes for text in outcome.complaints)
     return _first_failure(changing, outcomes) or RemovalAnswer(Status.DONE, complaints=complaints)
 
 

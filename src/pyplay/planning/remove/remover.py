@@ -5,6 +5,9 @@ really happen. `Remover.carry_out` then makes them, and records them in the ledg
 
 No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
 in `removal_calls`.
+
+A *claim* is the ledger's record that a task manages a resource. A resource's *scope* is where it is: a machine, or a
+server such as a database. A removal's *machine* is where its module runs.
 """
 
 from __future__ import annotations
@@ -80,7 +83,8 @@ def _resources(removal: Removal) -> list[tuple[str, str]]:
     if IDENTITY in removal.entry.secret:
         return [("", "")]
     kind, identity = removal.key.kind, removal.entry.shown.identity
-    if (not kind_of(kind).is_part and kind != "acl") or not identity.startswith("/"):  # a user's crontab has no path
+    belongs_to_file = kind_of(kind).is_part or kind == "acl"
+    if not belongs_to_file or not identity.startswith("/"):  # a user's crontab has no path
         return [(kind, identity)]
     path, _, selector = identity.partition("#")
     file = ("path", path.replace("//23", "#"))  # an identity escapes a `#` in the path
@@ -124,7 +128,8 @@ class Remover:
     def is_limited(self) -> bool:
         """Whether `--limit` leaves out a host. The implicit localhost counts if a play targets it."""
         plays = self.project.loader.plays.values()
-        local = [CONTROLLER for play in plays if any(name in str(play.hosts) for name in LOCALHOST_NAMES)]
+        targets_localhost = any(name in str(play.hosts) for play in plays for name in LOCALHOST_NAMES)
+        local = [CONTROLLER] if targets_localhost else []
         hosts = {*self.project.inventory.hosts, *local}
         return bool(self.project.options.limit) and not hosts <= self._selected_hosts
 
@@ -164,14 +169,17 @@ class Remover:
         claimed under the other. `new_machines` are the machine records that the plan has collected, in addition to
         those in the ledger.
         """
-        for names in sorted(aliases({**self.machines, **(new_machines or {})}), key=sorted) if removals else ():
+        if not removals:
+            return removals
+        machines = {**self.machines, **(new_machines or {})}
+        for names in sorted(aliases(machines), key=sorted):
             removals = keep_shared(removals, names, self.ledger.entries, plan)
         return removals
 
     def _keep_if_undecryptable(self, removal: Removal) -> Removal:
         """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
-        contents = map(self.ledger.content, removal.kept if removal.disposition is Disposition.RESTORE else ())
-        if any(map(is_original_lost, contents)):
+        is_restored = removal.disposition is Disposition.RESTORE
+        if is_restored and any(is_original_lost(self.ledger.content(digest)) for digest in removal.kept):
             reason = "its previous content is encrypted with another key"
             return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
         return removal
@@ -184,26 +192,34 @@ class Remover:
         def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
             # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
             missing = answers[-1] if answers[-1].status is Status.FAILED else RemovalAnswer(Status.FAILED, "no answer")
-            outcomes.update(dict.fromkeys((removal.key for removal in requested), missing))
-            outcomes.update(zip((removal.key for removal in requested), answers, strict=False))
+            keys = [removal.key for removal in requested]
+            outcomes.update(dict.fromkeys(keys, missing))
+            outcomes.update(zip(keys, answers, strict=False))
 
         self._direct_call(removals, on_outcomes, check=True, diff=diff)
-        # A host may answer that another resource needs this one, as with packages. If that one stays in the ledger,
-        # this one is kept for its sake, and can go with it later.
-        dependents_by_key = {
-            removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
-        }
-        leaving = {
-            removal.key
-            for removal in removals
-            if (removal.changes or removal.disposition is Disposition.FORGET)
-            and not any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
-        }
-        dependents = {dependent for named in dependents_by_key.values() for dependent in named} - leaving
-        staying = self.ledger.find(list(dependents)) if dependents else {}
+        staying = self._staying_dependents(removals, outcomes)
         return tuple(
             apply_probe(removal, outcomes[removal.key], staying) if removal.changes else removal for removal in removals
         )
+
+    def _staying_dependents(
+        self, removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]
+    ) -> Mapping[Key, LedgerEntry]:
+        """Return the entries that stay in the ledger, and that need the resource of one of `removals`.
+
+        A host may answer that another resource needs the one to be removed, as with packages. That one is then kept
+        for the other's sake, and can go with it later.
+        """
+        dependents_by_key = {
+            removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
+        }
+        leaving: set[Key] = set()
+        for removal in removals:
+            is_held = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
+            if removal.is_work and not is_held:
+                leaving.add(removal.key)
+        dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
+        return self.ledger.find(list(dependents)) if dependents else {}
 
     def _direct_call(
         self,
@@ -256,10 +272,11 @@ class Remover:
         name = "" if operation == "prune" else self.project.run_id  # a prune is part of an apply, which has that id
         run = new_run(stack, operation, name, **origin_of_run(self.project.settings, self.project.request))
         self._code = max(self._code, FAILED if failing else 0)
-        for removal in (removal for removal in removals if removal.disposition is Disposition.FAIL):
-            self._add_to_history(removal, (), shown_reason(removal, removal.reason) or "it cannot be reverted")
+        for removal in removals:
+            if removal.disposition is Disposition.FAIL:
+                self._add_to_history(removal, (), shown_reason(removal, removal.reason) or "it cannot be reverted")
         for group in by_machine.values():
-            if not any(removal.changes for removal in group):
+            if not any(removal.changes for removal in group):  # this machine needs no call
                 self.record(group)
         self._direct_call(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
         changed = self._counts[Disposition.REMOVE] + self._counts[Disposition.RESTORE]
@@ -268,7 +285,9 @@ class Remover:
         if undoes and (self._code or is_limited or any(removal.sealed for removal in removals)):
             body["partly_undoes"] = undoes
         self.ledger.write(Transaction(put=[replace(run, body=body)]))
-        counts = ", ".join(f"{self._counts[each]} {verb}" for each, verb in _VERBS.items() if self._counts[each])
+        counts = ", ".join(
+            f"{self._counts[disposition]} {verb}" for disposition, verb in _VERBS.items() if self._counts[disposition]
+        )
         return self._code, counts or "nothing"
 
     def _record_outcomes(
@@ -283,6 +302,7 @@ class Remover:
         completed = {key for key, outcome in outcomes.items() if outcome.status in (Status.DONE, Status.GONE)}
         first_incomplete = next((removal for removal in requested if removal.key not in completed), None)
         done = [removal for removal in requested if removal.key in completed]
+        # Removals that change only the ledger are recorded only if the machine has completed all the others.
         self.record(by_machine[machine] if first_incomplete is None else done, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         for group in _grouped(changed, lambda removal: f"{removal.claim.host} {_step_name(removal)}").values():
@@ -293,13 +313,19 @@ class Remover:
                 self.print_line(f"On {machine}, {complaint}")
         if first_incomplete is not None:
             outcome = outcomes.get(first_incomplete.key, RemovalAnswer(Status.FAILED, "it was not reached"))
-            is_left = outcome.status is Status.LEFT
-            self._code = max(self._code, StaleError.exit_code if is_left else FAILED)
-            problem = "no longer matches the plan, and stopped" if is_left else "failed"
-            shown = first_incomplete if is_left else replace(first_incomplete, disposition=Disposition.FAIL)
-            reason = shown_reason(shown, outcome.reason)
-            self.print_line(f"{first_incomplete.machine} {problem} at {describe(first_incomplete.entry)}: {reason}")
-            self._add_to_history(first_incomplete, (), reason or problem)
+            self._report_stop(first_incomplete, outcome)
+
+    def _report_stop(self, removal: Removal, outcome: RemovalAnswer) -> None:
+        """Report that a machine has stopped at `removal`, and set the exit code."""
+        if outcome.status is Status.LEFT:
+            code, problem = StaleError.exit_code, "no longer matches the plan, and stopped"
+            reason = shown_reason(removal, outcome.reason)
+        else:
+            code, problem = FAILED, "failed"
+            reason = shown_reason(replace(removal, disposition=Disposition.FAIL), outcome.reason)
+        self._code = max(self._code, code)
+        self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {reason}")
+        self._add_to_history(removal, (), reason or problem)
 
     def _add_to_history(self, removal: Removal, resources: Sequence[tuple[str, str]], failure: str = "") -> None:
         if self.console.history is None:
@@ -308,7 +334,8 @@ class Remover:
         if host == CONTROLLER and claim.host not in self.machines:  # the host is this machine, under another name
             host = claim.host
         changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
-        failure = failure and f"{describe(removal.entry)}: {failure}"
+        if failure:
+            failure = f"{describe(removal.entry)}: {failure}"
         self.console.history().reverted(host, _step_name(removal), claim.action, changes, failure)
 
     def report_deviation(self, text: str) -> None:

@@ -14,15 +14,14 @@ import re
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Diagnostic
 from pyplay.graph.lineage import Lineage
-from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST
 from pyplay.planning.model.reports import claimant_of
-from pyplay.planning.record.protection import RULE, Protections, refuse
+from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
+from pyplay.planning.record.protection import Protections, refuse
 from pyplay.planning.record.recording import contacts_host
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
@@ -38,12 +37,14 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.ledger.model import Key
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.model.steps import Basis, Plan, Step
     from pyplay.playbook.model import Task
     from pyplay.run.project import Project
 
-_ORDINAL = re.compile(r"#\d+( > |$)")
+_ORDINAL = re.compile(r"#\d+( > |$)")  # as in `site.yml > Web > Copy#2`, the second task of that name
 
 
 class _TaskIndex:
@@ -86,7 +87,8 @@ class _TaskIndex:
 
         Indirect dependencies count only if they lead through tasks that do not contact a host, such as `set_fact`.
         """
-        needed, waiting = set[str](), [self._tasks[address]] if address in self._tasks else []
+        needed: set[str] = set()
+        waiting = [self._tasks[address]] if address in self._tasks else []
         while waiting:
             new = [dependency for dependency in self._needs_of(waiting.pop()) if dependency.address not in needed]
             needed.update(dependency.address for dependency in new)
@@ -108,11 +110,13 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
 
     An old resource may also be listed in `orphans`. Its removal is then taken from there.
     """
-    tasks, assigned_changes, hosts = _TaskIndex(remover.project), dict[Key, Change](), dict(plan.hosts)
+    tasks = _TaskIndex(remover.project)
+    hosts = dict(plan.hosts)
+    chosen_removals: dict[Key, Change] = {}  # shared by all hosts, so that nothing is removed twice
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(
         stack=basis.stack,
-        entries=lambda scope: {} if scope in basis.void else entries(scope),
+        entries=lambda scope: {} if scope in basis.void else entries(scope),  # they may describe another machine
         orphans=by_scope(orphans),
         rules=remover.rule,
         asks=tasks.asks,
@@ -122,13 +126,15 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     for name, host in planned_hosts(plan):
         spreads = any(step.lifecycle.get(CREATE_FIRST) for step in host.steps)
         steps = spread(host.steps, tasks.needed_by) if spreads else host.steps
-        hosts[name] = replace(host, steps=tuple(choose_replacements(inputs, name, steps, assigned_changes)))
+        hosts[name] = replace(host, steps=tuple(choose_replacements(inputs, name, steps, chosen_removals)))
     return replace(plan, hosts=hosts)
 
 
 def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
     """Return `plan` with its replacements updated from the probed `removals`. Raises ProtectedError."""
-    probed, hosts, errors = {removal.key: removal for removal in removals}, dict(plan.hosts), list[Diagnostic]()
+    probed = {removal.key: removal for removal in removals}
+    hosts = dict(plan.hosts)
+    errors: list[Diagnostic] = []
     for name, host in planned_hosts(plan):
         rules = {claimant_of(stack, name, step): step.lifecycle for step in host.steps if step.lifecycle}
         steps, removed_ids = list(host.steps), set[ResourceId]()
@@ -140,14 +146,17 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
                 probed,
                 runs_actions=not step.lifecycle.get(CREATE_FIRST),
             )
+            # A file in a replaced directory has no removal of its own. It relies on that of the directory.
             inside_another = replacement.forced and replacement.removes_first and not replacement.removals
             if inside_another and not removed_ids.issuperset(replacement.resources):
                 replacement = downgrade_to_reapply(replacement, "it is removed only together with its parent")
             objections = list(_check_replacement(step, replacement, rules))
-            if objections and not replacement.sure:
-                replacement, objections = downgrade_to_reapply(replacement, f"it is protected by {RULE}"), []
+            if objections and not replacement.sure:  # one that may never be triggered does not fail the plan
+                replacement = downgrade_to_reapply(replacement, f"it is protected by {PREVENT_DESTROY}")
+                objections = []
             errors += objections
-            removed_ids.update(removal.key.id for removal in replacement.removals if replacement.sure)
+            if replacement.sure:
+                removed_ids.update(removal.key.id for removal in replacement.removals)
             steps[number] = replace(step, replacement=replacement)
         hosts[name] = replace(host, steps=tuple(steps))
     refuse(errors)
@@ -170,7 +179,7 @@ def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal]
         resources = replacement.resources if replacement.forced else frozenset[ResourceId]()
         return replace(replacement, resources=resources, change=Change.UPDATE, removals=(), notes=notes)
     if removals and not replacement.forced and not any(removal.changes for removal in removals):
-        replacement = replace(replacement, resources=frozenset())
+        replacement = replace(replacement, resources=frozenset())  # no old one is removed, so the new ones replace none
     return replace(replacement, removals=tuple(removals))
 
 
@@ -183,7 +192,8 @@ def _check_replacement(
 ) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that `step` would remove.
 
-    `rules` holds the lifecycle rules of all planned tasks, keyed like `Claim.claimant`.
+    `rules` holds the lifecycle rules of all planned tasks, keyed like `Claim.claimant`. They override the rules in the
+    *claims*, which are the ledger's records of the tasks that manage a resource.
     """
     for removal in replacement.removals:
         claims = tuple(
@@ -191,6 +201,6 @@ def _check_replacement(
             for claim in removal.entry.claims
         )
         if removal.changes or not any(claim.lifecycle.get("destroy") is False for claim in claims):
-            planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(RULE) else {}
+            planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(PREVENT_DESTROY) else {}
             protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, "")
             yield from protections.against(removal.key, f"'{step.name}' at {step.place} would replace")

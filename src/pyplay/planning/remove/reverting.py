@@ -5,6 +5,9 @@ get approval, and carry them out. The locks are held throughout, so no apply com
 
 `plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to go on if
 they differ.
+
+The ledger has a *claim* for each task that manages a resource. A *stack* is the claims of one playbook, and a *scope*
+is the machine or server that has the resource. To *probe* a removal is to try it in check mode.
 """
 
 from __future__ import annotations
@@ -70,7 +73,8 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
                 for line in (_nothing_to_destroy(stack), *notes):
                     remover.print_line(line)
                 return history.ended(_report_unsettled(remover, stack))
-            probed = with_actions(naming_handlers(remover.probe(remover.spare_shared(removals), diff=request.diff)))
+            probed = remover.probe(remover.spare_shared(removals), diff=request.diff)
+            probed = with_actions(naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
             probed = selection.without_heirs(probed)
             code = _confirm(remover, probed, "destroy", notes, ask=not auto_approve)
@@ -101,14 +105,15 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
     scopes = ledger.scopes(stack)
     with _lock_scopes(remover, scopes, stack, "destroy", takes=locks and bool(scopes)) as covered:
         removals, errors = list[Removal](), list["Diagnostic"]()
-        edges = edges_of(project) if scopes else []
+        task_dependencies = edges_of(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
             shared = {key for key, claim in claims if claim.stack != stack and claim.present}
             ends = partial(is_ending, shared)
             with_data = project.request.with_data
             decided = decide(entries.values(), ends, PlannedResources(), remover.rule, with_data=with_data)
-            removals += map(_explain_absent_resource, in_reverse(decided, edges) if edges else decided)
+            ordered = in_reverse(decided, task_dependencies) if task_dependencies else decided
+            removals += map(_explain_absent_resource, ordered)
             errors += check_removals(decided, entries, "destroy")
         refuse(errors)
         yield removals
@@ -122,6 +127,7 @@ def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
     known = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)})
     if stack in known:  # it has been destroyed already, or manages nothing
         return
+    # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.
     joint = next((name for name in known if set(name.split("+")) & set(stack.split("+"))), None)
     hint = f"it was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, known)
     hint = " ".join(stack_notes(project, ledger, stack, ())) or hint
@@ -157,6 +163,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
     """Undo the changes of the run `name`, and return the exit code. Raises AuthorError."""
     with _opened(request, caller, "undo", name, auto_approve=auto_approve) as (project, console, ledger, history):
         run = find_run(ledger, name)
+        # What has been renamed in the ledger since that run is undone under its new name.
         moves = [Move(*move) for later in ledger.documents(MOVES) if later.name > run.name for move in later.body]
         stack = apply_moves(run.body["stack"], "stack", moves)
         if name == "last":
@@ -167,30 +174,39 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
         changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         remover = Remover(project, console, ledger, changes.entry_after_undo)
         with _lock_scopes(remover, changes.scopes, stack, "undo", takes=not request.check) as covered:
-            removals, errors = list[Removal](), list["Diagnostic"]()
-            for scope in covered:
-                entries = ledger.entries(scope)
-                decided = changes.decide(scope, entries, remover.rule, with_data=request.with_data)
-                decided = [removal for removal in decided if remover.covers(removal.claim)]
-                removals += decided
-                removed = (removal for removal in decided if removal.disposition is Disposition.REMOVE)
-                errors += check_removals(removed, entries, "undo")
-            refuse(errors)
+            removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
             who = run.body["who"]
             remover.print_line(f"Run {run.name} of {stack}, by {who}. Commands and handlers cannot be undone.")
-            # The playbook still manages these resources. If one stays on its host, it must stay in the ledger too.
-            probed = [
-                replace(removal, disposition=Disposition.KEEP)
-                if removal.disposition is Disposition.FORGET and (removal.former or not removal.gone)
-                else removal
-                for removal in remover.probe(remover.spare_shared(removals), diff=request.diff)
-            ]
-            probed = with_actions(naming_handlers(probed), undoing=True)
+            probed = remover.probe(remover.spare_shared(removals), diff=request.diff)
+            probed = with_actions(naming_handlers(map(_kept_instead_of_forgotten, probed)), undoing=True)
             code = _confirm(remover, probed, "undo", ask=not auto_approve)
             if code is None:
                 code = _remove(remover, probed, stack, "undo", run.name)
             unsettled_code = _report_unsettled(remover, stack, run.name)
             return _ended(history, code or unsettled_code)
+
+
+def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *, with_data: bool) -> list[Removal]:
+    """Return the removals that undo `changes` in `scopes`, not yet probed. Raises ProtectedError."""
+    removals: list[Removal] = []
+    errors: list[Diagnostic] = []
+    for scope in scopes:
+        entries = remover.ledger.entries(scope)
+        decided = changes.decide(scope, entries, remover.rule, with_data=with_data)
+        decided = [removal for removal in decided if remover.covers(removal.claim)]
+        removals += decided
+        removed = (removal for removal in decided if removal.disposition is Disposition.REMOVE)
+        errors += check_removals(removed, entries, "undo")
+    refuse(errors)
+    return removals
+
+
+def _kept_instead_of_forgotten(removal: Removal) -> Removal:
+    """Keep a resource in the ledger if an undo leaves it on its host, since the playbook still manages it."""
+    stays_on_host = removal.former or not removal.gone
+    if removal.disposition is Disposition.FORGET and stays_on_host:
+        return replace(removal, disposition=Disposition.KEEP)
+    return removal
 
 
 @contextmanager
@@ -261,13 +277,14 @@ def _confirm(
     document = orphans_document(orphans, partial(mask_value, mask=project.secrets.mask), partial(diff_text, safe=str))
     write_removals(console.output, document)
     console.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
-    if left := _left_changed(removals, operation):
+    if left_changed := _left_changed(removals, operation):
         console.output.line(
-            f"The undo is incomplete: it leaves {pluralize(left, 'resource')} changed, and exits with {FAILED}."
+            f"The undo is incomplete: it leaves {pluralize(left_changed, 'resource')} changed, and exits with {FAILED}."
         )
-    is_incomplete = left or any(removal.sealed for removal in removals)
+    is_incomplete = left_changed or any(removal.sealed for removal in removals)
     if project.request.check or not removals:
-        return FAILED if is_incomplete or orphans.has_failures or (remover.unknown_hosts and not removals) else 0
+        has_only_unknown_hosts = remover.unknown_hosts and not removals
+        return FAILED if is_incomplete or orphans.has_failures or has_only_unknown_hosts else 0
     return _DECLINED if ask and not is_approved(console) else None
 
 
@@ -286,10 +303,10 @@ def _left_changed(removals: Sequence[Removal], operation: str) -> int:
     """
     if operation != "undo":
         return 0
-    named = (each for each in removals if not (each.claims and each.is_implied))
-    kept = (each for each in named if each.disposition is Disposition.KEEP and not each.gone)
-    partly = (each for each in removals if each.disposition is Disposition.RESTORE and each.reason)
-    return len([*kept, *partly])
+    named = (removal for removal in removals if not (removal.claims and removal.is_implied))
+    kept = (removal for removal in named if removal.disposition is Disposition.KEEP and not removal.gone)
+    partly_restored = (removal for removal in removals if removal.disposition is Disposition.RESTORE and removal.reason)
+    return len([*kept, *partly_restored])
 
 
 def plan_destroy(project: Project, console: Console) -> Plan:
@@ -332,16 +349,17 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
 
 def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:
     """Yield a reason for each resource whose `current` removal is not the `planned` one."""
-    now = {removal.key: removal for removal in current}
+    unmatched = {removal.key: removal for removal in current}
     for old in planned:
-        new, name = now.pop(old.key, None), f"{describe(old.entry)} on {old.key.scope}"
+        new = unmatched.pop(old.key, None)
+        name = f"{describe(old.entry)} on {old.key.scope}"
         if new is None:
             yield f"{name} is no longer in the ledger"
         elif _recorded(new) != _recorded(old):
             yield f"{name} has been recorded again"
         elif new.disposition is not old.disposition:
             yield f"{name} has changed"
-    yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in now.values())
+    yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in unmatched.values())
 
 
 def _recorded(removal: Removal) -> tuple[Any, ...]:

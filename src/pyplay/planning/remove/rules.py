@@ -3,6 +3,8 @@
 An example is `{remove: {state: absent}}`. A built-in module has its table in its `OPTIONS`, and a third-party module in
 a `resources.yml`. Paths need none, since pyplay reverts them itself. pyplay never guesses a table: without one, the
 resource stays on its host.
+
+In a table, `remove=True` or `restore=True` means that pyplay does it with its own code, and does not call the module.
 """
 
 from __future__ import annotations
@@ -35,7 +37,10 @@ def bare_name(module: str) -> str:
 
 @cache
 def _builtin_table(name: str) -> Mapping[str, Any]:
-    return (read_table(builtin_directory() / f"{name}.py") if name.isidentifier() else None) or {}
+    """Return the `OPTIONS` of the built-in module `name`. They are empty if there is no such module."""
+    if not name.isidentifier():
+        return {}
+    return read_table(builtin_directory() / f"{name}.py") or {}
 
 
 def module_of(entry: LedgerEntry, claim: Claim) -> str:
@@ -51,33 +56,51 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, clai
 
     `claim` is the part of the entry that names the task that manages the resource.
     """
-    name, kind = bare_name(module_of(entry, claim)), entry.key.kind
-    declared = declarations.get(claim.action) or declarations.get(name)
-    if name == DATA:
+    module = bare_name(module_of(entry, claim))
+    kind = entry.key.kind
+    declaration = declarations.get(claim.action) or declarations.get(module)  # from a `resources.yml`
+    if module == DATA:
         return UndoRule(remove=True, restore=True)
     if kind == "path":
-        holds_data = name == "user" or bool(declared and declared.undo and declared.undo.get("data"))
-        return UndoRule(remove=True, restore=True, data=holds_data)
-    if declared is not None:
-        is_own = declared.kind == kind
-        return _declared_rule(declared, entry, ledger.arguments(claim.arguments) or {}) if is_own else UndoRule()
-    table = _builtin_table(name)
-    if table.get("resource", {}).get("kind") != kind or (kind == "python_package" and claim.implied):
-        return UndoRule()  # no rule; pip, for example, would remove a dependency that other packages now use
+        # A path that holds data, such as a user's home, is removed only with `--with-data`.
+        is_declared_as_data = bool(declaration and declaration.undo and declaration.undo.get("data"))
+        return UndoRule(remove=True, restore=True, data=module == "user" or is_declared_as_data)
+    # A module's table is only for its own kind of resource, not for others that it creates on the side.
+    if declaration is not None:
+        if declaration.kind != kind:
+            return UndoRule()
+        return _declared_rule(declaration, entry, ledger.arguments(claim.arguments) or {})
+    table = _builtin_table(module)
+    if table.get("resource", {}).get("kind") != kind:
+        return UndoRule()
+    if kind == "python_package" and claim.implied:
+        return UndoRule()  # it came as a dependency, and pip would remove it even if other packages now use it
     return UndoRule(**table.get("undo", {}))
 
 
-def _declared_rule(declared: Declaration, entry: LedgerEntry, arguments: ModuleOptions) -> UndoRule:
-    """Return the rule from a `resources.yml`. If an option lists several resources, it is narrowed to `entry`."""
-    rule = UndoRule(**to_stored(declared.undo or {}))
-    if has_any_value(arguments, rule.unless):
+def _declared_rule(declaration: Declaration, entry: LedgerEntry, arguments: ModuleOptions) -> UndoRule:
+    """Return the rule from a `resources.yml`, for a resource that a call with `arguments` has made."""
+    rule = UndoRule(**to_stored(declaration.undo or {}))
+    if has_any_value(arguments, rule.unless):  # the declaration says that such a call is not safe to revert
         return UndoRule()
-    if not declared.each or isinstance(rule.remove, bool):
+    if not declaration.each or isinstance(rule.remove, bool):
         return rule
-    for option in arguments.keys() & declared.each.partition("=")[0].split("|"):
+    return replace(rule, remove={**rule.remove, **_option_for_one(declaration, entry.key.identity, arguments)})
+
+
+def _option_for_one(declaration: Declaration, identity: str, arguments: ModuleOptions) -> dict[str, Any]:
+    """Return the option that narrows a call for several resources to the one with `identity`, if there is one.
+
+    After a call with `name: [a, b]`, removing `a` needs `{name: a}`, or `b` would go, too. `declaration.each` names
+    the option that holds the list, in the form `OPTION|ALIAS=DEFAULT`.
+    """
+    spellings, _, _default = declaration.each.partition("=")
+    _file, _, name_in_file = identity.partition("#")  # a part of a file has the identity `FILE#NAME`
+    for option in arguments.keys() & spellings.split("|"):
         value = arguments[option]
-        for member in value if value.__class__ is list else str(value).split(","):
-            desired = declared.desired_resources({**arguments, option: member})
-            if desired is not None and desired.names[0] in (entry.key.identity, entry.key.identity.partition("#")[2]):
-                return replace(rule, remove={**rule.remove, option: member})
-    return rule
+        members = value if value.__class__ is list else str(value).split(",")
+        for member in members:
+            desired = declaration.desired_resources({**arguments, option: member})
+            if desired is not None and desired.names[0] in (identity, name_in_file):
+                return {option: member}
+    return {}

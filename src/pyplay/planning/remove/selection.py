@@ -54,11 +54,15 @@ class Selection:
 
         It would otherwise go with that one, in a later command that has not named it.
         """
-        return [replace(each, heir=None) if each.key in self._keys else each for each in removals]
+        return [replace(removal, heir=None) if removal.key in self._keys else removal for removal in removals]
 
     def not_reverted(self, removals: Iterable[Removal]) -> list[str]:
         """Return the names of the resources that keep pyplay's changes in spite of the probed `removals`."""
-        reverted = {each.key for each in removals if each.changes or each.gone or _has_nothing_to_revert(each.entry)}
+        reverted = {
+            removal.key
+            for removal in removals
+            if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry)
+        }
         return [name for key, name in self._keys.items() if key not in reverted]
 
 

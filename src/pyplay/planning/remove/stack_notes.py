@@ -26,9 +26,11 @@ if TYPE_CHECKING:
 
 def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence[Removal]) -> Iterator[str]:
     """Yield the notes for the `removals` of `stack`."""
-    for other, count in sorted(Counter(name for each in removals for name in _keepers(each, stack)).items()):
+    kept_by_stack = Counter(name for removal in removals for name in _keepers(removal, stack))
+    for other, count in sorted(kept_by_stack.items()):
+        resources_stay = "1 resource stays" if count == 1 else f"{count} resources stay"
         yield (
-            f"{'1 resource stays' if count == 1 else f'{count} resources stay'} for the stack {other}. "
+            f"{resources_stay} for the stack {other}. "
             f"To remove all of that stack's resources, run `pyplay destroy --stack {shlex.quote(other)}`."
         )
     for other in _without_playbook(project, ledger, stack):
@@ -41,10 +43,11 @@ def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence
 
 def _keepers(removal: Removal, stack: str) -> set[str]:
     """Return the other stacks for whose sake the resource of `removal` stays on its host."""
-    if removal.heir is not None:
+    if removal.heir is not None:  # it passes to the stack of a resource that needs it
         return {removal.heir.stack} - {stack}
     if removal.disposition is not Disposition.RELEASE or removal.entry.attributes is None:
         return set()
+    # This stack lets go of the resource. The remaining claims say whose tasks still manage it.
     stacks = {claim.stack for claim in other_claims(removal.entry, removal.claims) if claim.present}
     return set() if stack in stacks else stacks
 
@@ -52,8 +55,10 @@ def _keepers(removal: Removal, stack: str) -> set[str]:
 def _without_playbook(project: Project, ledger: Ledger, stack: str) -> Iterator[str]:
     """Yield the project's other stacks that have resources, and are named after a playbook that does not exist."""
     settings, request = project.settings, project.request
-    root, runs = root_of(settings, request), {str(run.body.get("stack")): run.body for run in ledger.documents(RUN)}
-    for name, run in sorted(runs.items()):
+    root = root_of(settings, request)
+    last_runs = {str(run.body.get("stack")): run.body for run in ledger.documents(RUN)}
+    for name, run in sorted(last_runs.items()):
+        # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.
         paths = [root / path for path in name.split("+") if path.endswith((".yml", ".yaml"))]
         if (
             name != stack

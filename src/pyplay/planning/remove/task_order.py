@@ -44,15 +44,19 @@ def _edges(project: Project) -> Iterator[tuple[str, str]]:
     analyses = analyses_of(project, [play for _, plays in project.load_plays(loader) for play in plays])
     for play in analyses.plays:
         expanded_play = ExpandedPlay(analyses, play, loader)
-        reasons = (Reason.DEPENDS_ON, Reason.REFERENCE) if analyses.uses_graph(play) else (Reason.DEPENDS_ON,)
-        if analyses.uses_graph(play) or any(task.depends_on for task in loader.tasks.values()):
-            for dependency in analyses.analysis(play, expanded_play.items, expanded_play.names).dependencies():
-                if dependency.reason in reasons:
-                    yield from (
-                        (stable_address(task.address), stable_address(needed.address))
-                        for task in expanded_play.with_included(dependency.task)
-                        for needed in expanded_play.with_included(dependency.needs)
-                    )
+        if analyses.uses_graph(play):  # there, a task also waits for those whose results it reads
+            reasons = (Reason.DEPENDS_ON, Reason.REFERENCE)
+        elif any(task.depends_on for task in loader.tasks.values()):
+            reasons = (Reason.DEPENDS_ON,)
+        else:
+            continue
+        for dependency in analyses.analysis(play, expanded_play.items, expanded_play.names).dependencies():
+            if dependency.reason not in reasons:
+                continue
+            # A dependency of or on an include holds for all the tasks in it.
+            for task in expanded_play.with_included(dependency.task):
+                for needed in expanded_play.with_included(dependency.needs):
+                    yield stable_address(task.address), stable_address(needed.address)
 
 
 def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) -> list[Removal]:
@@ -65,18 +69,28 @@ def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) ->
     edge, the edge is ignored.
     """
     addresses = dict.fromkeys(address for task, needed in edges for address in (needed, task))
-    # Each task has two nodes, its start and its end. The nodes of its resources are ordered between them.
+    # The graph is in the order of creation, and its nodes are numbers. Each task has two nodes, its start and its end.
+    # The nodes of its resources are ordered between them.
     starts = {address: 2 * number for number, address in enumerate(addresses)}
-    by_node = dict(enumerate(reversed(removals), 2 * len(starts)))
-    numbers = {removal.key.id: number for number, removal in by_node.items()}
-    needs, soft_needs = ([set[int]() for _ in range(2 * len(starts) + len(by_node))] for _ in range(2))
+    ends = {address: start + 1 for address, start in starts.items()}
+    task_node_count = len(starts) + len(ends)
+    removal_by_node = dict(enumerate(reversed(removals), task_node_count))
+    node_by_resource = {removal.key.id: node for node, removal in removal_by_node.items()}
+
+    nodes = range(task_node_count + len(removals))
+    needs = [set[int]() for _ in nodes]  # between resources
+    soft_needs = [set[int]() for _ in nodes]  # from tasks; `sort` ignores those that would form a cycle
     for task, needed in edges:
-        soft_needs[starts[task]].add(starts[needed] + 1)
-        soft_needs[starts[task] + 1].add(starts[task])
-    for number, removal in by_node.items():
-        needed_nodes = (numbers.get(need, number) for need in needs_of(removal.key.id, removal.entry.needs))
-        needs[number].update(other for other in needed_nodes if other < number)
-        if (start := starts.get(stable_address(removal.claim.address))) is not None and not removal.claim.implied:
-            soft_needs[number].add(start)
-            soft_needs[start + 1].add(number)
-    return [by_node[number] for number in reversed(sort(needs, soft_needs)) if number in by_node]
+        soft_needs[starts[task]].add(ends[needed])
+        soft_needs[ends[task]].add(starts[task])
+    for node, removal in removal_by_node.items():
+        for need in needs_of(removal.key.id, removal.entry.needs):
+            if need in node_by_resource and node_by_resource[need] < node:  # only backwards, so there is no cycle
+                needs[node].add(node_by_resource[need])
+        task = stable_address(removal.claim.address)
+        if task in starts and not removal.claim.implied:
+            soft_needs[node].add(starts[task])
+            soft_needs[ends[task]].add(node)
+
+    creation_order = sort(needs, soft_needs)
+    return [removal_by_node[node] for node in reversed(creation_order) if node in removal_by_node]

@@ -77,7 +77,8 @@ class Trace:
         if unfinished is Verdict.FAILURE:
             self.failures.setdefault(result.host, f"the failure of '{task.label}' was ignored or rescued")
         for layer, by_host in result.store.items():
-            (self.facts if layer == "facts" else self.variables[task]).update(*by_host.values())
+            names = self.facts if layer == "facts" else self.variables[task]
+            names.update(*by_host.values())
 
     def add_ending(self, host: str, task: Task) -> None:
         """Record that the meta `task` has ended a role, a play or `host`."""
@@ -92,7 +93,8 @@ class Trace:
             earlier_doubt=self.failures.get(host, ""),
             has_facts="ansible_os_family" in self._store.facts(host),
         )
-        self.by_host[host][evaluation.task.address] = self.evaluations.setdefault(evaluation, evaluation)
+        shared = self.evaluations.setdefault(evaluation, evaluation)
+        self.by_host[host][evaluation.task.address] = shared
 
 
 def entered_by(addresses: Iterable[str]) -> set[str]:
@@ -105,4 +107,4 @@ def _has_loaded_nothing(task: Task, result: TaskResult) -> bool:
     """Whether `task` has failed to load a file of variables, although its `failed_when` says otherwise."""
     is_loader = traits_of(task.resolved_action).layer == "include_vars"
     results = result.result.get("results", ()) if result.looped else [result.result]
-    return is_loader and any("failed_when_suppressed_exception" in each for each in results)
+    return is_loader and any("failed_when_suppressed_exception" in item_result for item_result in results)

@@ -4,6 +4,9 @@ The ledger has each change of a run, with the state before it. What the run crea
 restored. A resource that a later run has changed again is kept, since undoing would lose that change, too.
 
 If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
+
+The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource. An entry has a
+*claim* for each task that manages it. A *stack* is the claims of one playbook, and a *scope* is a machine or server.
 """
 
 from __future__ import annotations
@@ -25,7 +28,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from pyplay.ledger.model import Document
+    from pyplay.ledger.model import Claim, Document
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
@@ -38,26 +41,37 @@ def find_run(ledger: Ledger, name: str) -> Document:
     runs = ledger.documents(RUN)
     if name == "last" and runs:  # repeating the command finishes an undo that was cut short
         name = runs[-1].body.get("partly_undoes", name)
-    matching = runs[-1:] if name == "last" else [run for run in runs if run.name.startswith(name)]
-    if name == "last" and len(runs) > 1 and runs[-2].body.get("replaced") and runs[-1].body["operation"] == "prune":
-        matching = runs[-2:-1]  # one apply made both runs, and neither can be undone
+    matching = _last_run(runs) if name == "last" else [run for run in runs if run.name.startswith(name)]
     if len(matching) == 1:
         return matching[0]
-    newest = ", ".join(run.name for run in reversed((matching or _with_changes(runs))[-5:]))
-    hint = newest and f"the most recent runs are {newest}"
-    hint = hint or "only `pyplay apply` records runs by default; check --workspace"
+    suggestions = matching or _with_changes(runs)
+    if newest := ", ".join(run.name for run in reversed(suggestions[-5:])):
+        hint = f"the most recent runs are {newest}"
+    else:
+        hint = "only `pyplay apply` records runs by default; check --workspace"
     message = f"the ledger has {'several runs' if matching else 'no run'} '{name}'"
     raise OptionsError.of("unknown-run", message, help=hint)
 
 
+def _last_run(runs: Sequence[Document]) -> Sequence[Document]:
+    """Return the one run that `last` stands for, or none if there are no `runs`."""
+    if len(runs) > 1:
+        previous, last = runs[-2:]
+        # An apply that replaces resources records their removal as a prune. Neither of its two runs can be undone.
+        if previous.body.get("replaced") and last.body["operation"] == "prune":
+            return [previous]
+    return runs[-1:]
+
+
 def _with_changes(runs: Sequence[Document]) -> list[Document]:
+    """Return the runs that are worth suggesting: they may have changed something, and did not revert anything."""
     return [run for run in runs if run.body["operation"] not in _REVERTING_OPERATIONS and run.body.get("changed", True)]
 
 
 def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -> None:
     """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project."""
     settings, owner = project.settings, run.body.get("project")
-    if owner is None:
+    if owner is None:  # the run does not name its project, so go by who else uses the stack in a shared ledger
         others = other_projects(ledger, stack, project_of(project)) if settings.ledger_url else ()
     else:
         others = [owner] if is_other_project(settings, project.request, owner, run.body.get("directory")) else []
@@ -77,12 +91,14 @@ def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None
         message = f"run {run.name} cannot be undone: the resources that it replaced are gone"
         hint = "apply the previous version of the playbook"
     elif is_last and not run.body.get("changed", True) and not any(ledger.changes(run.name)):
-        message, hint = f"the last run, {run.name}, changed no resource; commands and handlers cannot be undone", ""
+        message = f"the last run, {run.name}, changed no resource; commands and handlers cannot be undone"
+        hint = ""
     else:
         return
     earlier = [other for other in _with_changes(ledger.documents(RUN)) if other.name < run.name]
     if is_last and earlier and operation not in ("destroy", "undo"):
-        hint += f"{hint and '; '}to undo an earlier run, name it: the one before with changes is {earlier[-1].name}"
+        advice = f"to undo an earlier run, name it: the one before with changes is {earlier[-1].name}"
+        hint = f"{hint}; {advice}" if hint else advice
     raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)
 
 
@@ -103,41 +119,49 @@ class RunUndo:
         removals = {
             key: self._removal(entries[key], records, rules, with_data=with_data)
             for key, records in self.scopes[scope].items()
-            if key in entries and entries[key].run >= self._run
+            if key in entries and entries[key].run >= self._run  # an undo sets the entry back to an earlier run
         }
-        # A name that cannot be decrypted differs between records, but its placeholder does not.
-        aliases = {records[0].entry.alias for records in self.scopes[scope].values() if not records[0].entry.is_named}
+        # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
+        # placeholder, the alias, does not differ. Such a resource is listed as kept.
+        changed_entries = (records[0].entry for records in self.scopes[scope].values())
+        aliases = {entry.alias for entry in changed_entries if not entry.is_named}
         for entry in entries.values():
             if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
                 removals[entry.key] = own_disposition(entry, entry.claims, rules, with_data=with_data)
-        keep_needed(removals, [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))])
+        staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
+        keep_needed(removals, staying)
         return in_order(list(removals.values()))
 
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
             return removal.disposition is Disposition.KEEP
-        later = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
-        return later and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
+        is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
+        return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
     def _removal(self, current: LedgerEntry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
         """Return the removal that restores one resource to its state before the first change in `records`."""
         first, last = records[0], records[-1]
-        ownership = Ownership.OWNED if first.before is None else Ownership.ADOPTED
+        was_created = first.before is None
+        # Decide as if this run were the only one that had ever touched the resource.
+        ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
         entry = replace(current, ownership=ownership, original=first.before, attributes=last.entry.attributes)
         removal = own_disposition(
             entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, may_roll_back=True
         )
-        removal = replace(removal, kept=tuple(record.kept for record in records if record.kept))
+        undo_data_digests = tuple(record.kept for record in records if record.kept)
+        removal = replace(removal, kept=undo_data_digests)
         if current.ownership is Ownership.OWNED and removal.reason == MAY_HAVE_EXISTED:
+            # That reason would be untrue, since an earlier run has created the resource.
             removal = replace(removal, reason=f"cannot be undone: {removal.claim.module} has no way to revert a change")
-        stacks = {claim.stack for claim in current.claims if claim.present} - {first.entry.claims[0].stack}
         if current.run != self._run:
             reason = f"run {current.run} changed it later; undo that run first"
             return replace(removal, disposition=Disposition.KEEP, reason=reason)
-        if stacks and first.before is None:
-            return replace(removal, disposition=Disposition.KEEP, reason=f"the stack {min(stacks)} also manages it")
-        if first.before is None and entry.attributes is None:
+        other_stacks = {claim.stack for claim in current.claims if claim.present} - {_claim_of(first).stack}
+        if was_created and other_stacks:
+            reason = f"the stack {min(other_stacks)} also manages it"
+            return replace(removal, disposition=Disposition.KEEP, reason=reason)
+        if was_created and entry.attributes is None:  # the run has removed it again
             return replace(removal, disposition=Disposition.RELEASE, gone=True)
         return removal
 
@@ -146,13 +170,18 @@ class RunUndo:
         if not removal.changes and not removal.gone:
             return entry
         first = self.scopes[entry.key.scope][entry.key][0]
-        claim, previous = first.entry.claims[0], first.previous
-        if previous is None:
+        claim, previous = _claim_of(first), first.previous
+        if previous is None:  # the run has added the entry, so only the claims of other playbooks stay
             claims = tuple(other for other in entry.claims if other.stack != claim.stack)
             previous = LedgerEntry(key=entry.key, attributes=first.before)
-        else:
+        else:  # the task that made the change (the *claimant*) gets its earlier claim back
             others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
-            standing = {other.claimant for other in others}
-            restored = (old for old in previous.claims if old.claimant not in standing)
+            other_claimants = {other.claimant for other in others}
+            restored = (old for old in previous.claims if old.claimant not in other_claimants)
             claims = (*others, *restored) or entry.claims  # 0.3.0 did not record the claim of a task that was renamed
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=entry.secret)
+
+
+def _claim_of(change: ChangeRecord) -> Claim:
+    """Return the claim of the task that made `change`. It is the only one that the record holds."""
+    return change.entry.claims[0]

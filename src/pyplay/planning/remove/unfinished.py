@@ -36,7 +36,7 @@ def settle_applies(project: Project, ledger: Ledger, stack: str, *, waits: bool)
         running &= set(map(scope_lock, hosts))
     if waits and running:
         with locks_of(project, ledger, f"wait for {stack}") as locks:
-            locks.take(running)
+            locks.take(running)  # only to wait for them; they are released at once
     if hosts is None:
         recover(project, ledger, ledger.scopes(stack), stack)
     else:
@@ -47,10 +47,12 @@ def unsettled(project: Project, ledger: Ledger, stack: str) -> list[LedgerEntry]
     """Return the resources on the selected hosts that an apply of `stack` may or may not have changed."""
     hosts = _limited_hosts(project)
     entries = (intent.entry for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
-    own = (entry for entry in entries if entry.claims[0].stack == stack)
-    return [entry for entry in own if hosts is None or entry.claims[0].host in hosts]
+    # The entry of an intent has one claim, which names the playbook (`stack`) and host of the task.
+    of_stack = (entry for entry in entries if entry.claims[0].stack == stack)
+    return [entry for entry in of_stack if hosts is None or entry.claims[0].host in hosts]
 
 
 def _limited_hosts(project: Project) -> set[str] | None:
+    """Return the hosts that `--limit` selects, or None without that option."""
     limit = project.options.limit
     return set(select_names(project.inventory, ["all", CONTROLLER], limit=limit)) if limit else None

@@ -47,7 +47,8 @@ class Uses:
         """
         yield from users_of(step.route)
         patterns = _patterns(step, unknown_prefix=unknown_prefix)
-        for path in (*_sources(step), *(path for pattern in patterns for path in self._matches(pattern))):
+        matched = [path for pattern in patterns for path in self._matches(pattern)]
+        for path in (*_sources(step), *matched):
             resource = ResourceId("path", path)
             yield from (resource, ResourceId("checkout", path), *sorted(needs_of(resource, ())))
 
@@ -57,8 +58,8 @@ class Uses:
             yield pattern
             if any(character in pattern for character in "*?["):
                 yield from (path for path in self._paths if fnmatchcase(path, pattern))
-            above = (pattern[:end] for end, character in enumerate(f"{pattern}/") if character == "/")
-            link = next((path for path in above if path in self._links), None)
+            path_and_parents = (pattern[:end] for end, character in enumerate(f"{pattern}/") if character == "/")
+            link = next((path for path in path_and_parents if path in self._links), None)
             if link is None:
                 return
             target = posixpath.join(posixpath.dirname(link), self._links[link])
@@ -75,14 +76,19 @@ def _sources(step: Step) -> Iterator[str]:
 
 
 def _patterns(step: Step, *, unknown_prefix: bool) -> Iterator[str]:
-    """Yield shell patterns for the `chdir` and `creates` of `step`."""
-    directory = "*"
+    """Yield shell patterns for the `chdir` and `creates` of `step`.
+
+    `chdir: ~/app` with `creates: build` gives `*/app` and `*/app/build`.
+    """
+    directory = "*"  # where a relative path starts: anywhere, until `chdir` has been read
     for option in ("chdir", "creates"):
-        if isinstance(value := (step.arguments or {}).get(option), str):
-            text = _EXPANDED_ON_HOST.sub("*", value)
-            is_anchored = text.startswith(("/", "*/"))
-            pattern = posixpath.normpath(text if is_anchored else f"{directory}/{text}")
-            if pattern.strip("*/."):
-                directory = f"*{pattern}" if unknown_prefix else pattern
-                yield directory
-                yield pattern
+        value = (step.arguments or {}).get(option)
+        if not isinstance(value, str):
+            continue
+        text = _EXPANDED_ON_HOST.sub("*", value)
+        is_anchored = text.startswith(("/", "*/"))
+        pattern = posixpath.normpath(text if is_anchored else f"{directory}/{text}")
+        if pattern.strip("*/."):  # one without any name in it could match every path
+            directory = f"*{pattern}" if unknown_prefix else pattern
+            yield directory
+            yield pattern

@@ -9,6 +9,9 @@ shows as deleted.
 
 Nobody sees which inputs an inventory script lacks. So a variable that it no longer returns has vanished, and so has a
 group that it returns without hosts.
+
+A *read* is a kind, a name and the source that answered, such as `(variable, sites, group_vars/web.yml)`. The source is
+"" if nothing answered. A *doubt* is a phrase that tells the user why a read cannot be relied on; "" means none.
 """
 
 from __future__ import annotations
@@ -45,14 +48,16 @@ _MUST_EXIST = {
 }
 """What is missed even if it was not read before, since its name may have been mistyped in the playbook."""
 
+_Input = tuple[str, str]  # what a read asks for: its kind and name
+
 
 class MissingInputs(NamedTuple):
-    """What a plan lacks of the inputs of an earlier apply. Claims with equal values share their `OpenTasks`.
+    """What a plan lacks of the inputs of an earlier apply. It is hashable, so that what follows from it is cached.
 
     Attributes:
         inventory: A phrase about a missing inventory source, or "".
         reads: The reads of the plan that are no evidence, each with the reason.
-        conditions: See `ReadRecord`.
+        conditions: The reads of host state in that apply's `when` conditions, each with the digest of its condition.
     """
 
     inventory: str = ""
@@ -61,65 +66,77 @@ class MissingInputs(NamedTuple):
 
 
 class InputComparison:
-    """Compares the reads of a plan, which are in `trace`, with records."""
+    """Compares the reads of a plan, which are in `trace`, with the records of earlier applies.
+
+    Records hold reads in *portable* form, with paths relative to the project. `now` is a read of the plan in that form.
+    """
 
     def __init__(self, project: Project, ledger: Ledger, trace: Trace, git: Git) -> None:
-        self._project, self._ledger, self._git, self._root = project, ledger, git, git.checkout().root
-        reads = set(project_reads(project)).union(
-            *project.reads.parts.values(), *(each.reads.all | each.vars_files for each in trace.evaluations)
-        )
-        self._reads = defaultdict[tuple[str, str], dict[Read, Read]](dict)  # each with its portable form, by name
-        portable_reads = {read: portable(read, project, self._root) for read in reads}
+        self._project, self._ledger, self._git = project, ledger, git
+        self._root = git.checkout().root
+        portable_reads = {read: self._portable(read) for read in _all_reads(project, trace)}
+        self._reads: defaultdict[_Input, dict[Read, Read]] = defaultdict(dict)  # each with its portable form
         for read, now in portable_reads.items():
             self._reads[now.kind, now.name][read] = now
         self._misspellings = Misspellings(project, self._root, portable_reads)
-        self._required = [name for name in self._reads if name[0] in _MUST_EXIST]
-        self._state = {read: doubt for read in reads if (doubt := self._state_doubt(read))}
+        self._required = [(kind, name) for kind, name in self._reads if kind in _MUST_EXIST]
+        self._state_doubts = {read: doubt for read in portable_reads if (doubt := self._state_doubt(read))}
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
-        self._extra_files = {portable(read, project, self._root).name for read in options}
+        self._extra_files = {self._portable(read).name for read in options}  # each `@FILE` that `-e` names now
+
+    def _portable(self, read: Read) -> Read:
+        return portable(read, self._project, self._root)
 
     def missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
-        """Return what is missing for a claim with this `record`, whose `Claim.sources` is `inventory_sources`."""
-        commit = self._git.counterpart(record.checkout) if record else ""
-        then = defaultdict[tuple[str, str], set[str]](set)
-        for kind, name, source in record.reads if record else ():
-            if kind == read_log.VARIABLE and source in ("", read_log.PRESENT, read_log.TASK):
-                continue  # it was undefined, or the playbook itself has set it
-            # Without this shortcut, the `host_vars` file of each host would be compared with those of all others.
-            if kind != read_log.VARIABLE or source in self._scripts or not self._exists(source):
-                then[kind, name].add(source)
-        compared = (pair for name in {*then, *self._required} for pair in self._reads[name].items())
-        doubts = {read: doubt for read, now in compared if (doubt := self._doubt(now, then, commit))}
+        """Return what is missing compared with the apply of `record`, whose inventory `inventory_sources` identify."""
+        commit = self._git.counterpart(record.checkout) if record else ""  # files deleted since then are not missed
+        earlier_sources = self._sources_to_check(record) if record else {}
+        doubts = dict(self._state_doubts)  # of several doubts about one read, the last is shown
         if record is not None:
-            doubts = dict(self._misspellings.doubts(record)) | doubts
+            doubts.update(self._misspellings.doubts(record))
+        for kind, name in {*earlier_sources, *self._required}:
+            for read, now in self._reads[kind, name].items():
+                if doubt := self._doubt(now, earlier_sources, commit):
+                    doubts[read] = doubt
         inventory = missing_sources(
             self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
         )
         conditions = record.conditions if record else frozenset[tuple[str, Read]]()
-        return MissingInputs(inventory, frozenset((self._state | doubts).items()), conditions)
+        return MissingInputs(inventory, frozenset(doubts.items()), conditions)
 
-    def _doubt(self, now: Read, then: Mapping[tuple[str, str], set[str]], commit: str) -> str:
-        """Return which source of the read `now` has vanished, or "". `then` has the earlier sources of each name."""
-        if (sources := then.get((now.kind, now.name))) is None:
+    def _sources_to_check(self, record: ReadRecord) -> dict[_Input, set[str]]:
+        """Return the sources of each input in `record`, without those of variables that cannot have vanished."""
+        sources: defaultdict[_Input, set[str]] = defaultdict(set)
+        for kind, name, source in record.reads:
+            if kind == read_log.VARIABLE:
+                if source in ("", read_log.PRESENT, read_log.TASK):
+                    continue  # it was undefined, or the playbook itself has set it
+                if source not in self._scripts and self._exists(source):
+                    continue  # a shortcut, or the `host_vars` file of each host would be compared with all others
+            sources[kind, name].add(source)
+        return sources
+
+    def _doubt(self, now: Read, earlier_sources: Mapping[_Input, set[str]], commit: str) -> str:
+        """Return which source of the read `now` has vanished, or ""."""
+        sources = earlier_sources.get((now.kind, now.name))
+        if sources is None:  # it is new, and is checked only because of `_MUST_EXIST`
             phrase = self._group_phrase(now.name) if now.kind == read_log.GROUP else _MUST_EXIST.get(now.kind, "")
             return "" if now.source else phrase.format(now.name)
-        extra_file = now.source.removeprefix(read_log.EXTRA_VARS)
-        if extra_file != now.source and (read_log.OPTION, extra_file) not in then:
-            return ""  # the user has given the value with this command, directly or in a new file
-        others = sorted(sources - {"", now.source})
-        return next(filter(None, (self._absence(source, now, commit) for source in others)), "")
+        if now.source.startswith(read_log.EXTRA_VARS):
+            extra_file = now.source.removeprefix(read_log.EXTRA_VARS)
+            if (read_log.OPTION, extra_file) not in earlier_sources:
+                return ""  # the user has given the value with this command, directly or in a new file
+        for source in sorted(sources - {"", now.source}):
+            if doubt := self._absence(source, now, commit):
+                return doubt
+        return ""
 
     def _absence(self, source: str, now: Read, commit: str) -> str:
         """Return a phrase if `source`, which once answered the read `now`, has vanished."""
         if now.kind == read_log.MEMBERSHIP or source.startswith(read_log.OF_GROUP):
-            group, inventory = source.removeprefix(read_log.OF_GROUP), self._project.inventory
-            is_missing = group not in inventory.groups or group in inventory.unfilled
-            return self._group_phrase(group).format(group) if is_missing else ""
+            return self._lost_group(source.removeprefix(read_log.OF_GROUP))
         if source.startswith(read_log.EXTRA_VARS):
-            file = source.removeprefix(read_log.EXTRA_VARS)
-            if file in self._extra_files or (file and self._git.has_deleted(file[1:], commit)):
-                return ""
-            return f"it was applied with `-e {file or now.name + '=…'}`, which is not given now"
+            return self._lost_extra_vars(source.removeprefix(read_log.EXTRA_VARS), now.name, commit)
         phrases = {
             (read_log.VARIABLE, read_log.PROMPT): "the prompt for `{}` was not answered",
             (read_log.VARIABLE, read_log.FACT): "the fact `{}` was not gathered",
@@ -132,29 +149,48 @@ class InputComparison:
             return f"`{now.name}` no longer comes from the inventory script {source}"
         return self._lost_file(source, now, commit)
 
+    def _lost_extra_vars(self, file_option: str, variable: str, commit: str) -> str:
+        """Return a phrase if the `-e` that set `variable` is forgotten. `file_option` is its `@FILE`, if it had one."""
+        if file_option in self._extra_files:
+            return ""
+        if file_option and self._git.has_deleted(file_option[1:], commit):
+            return ""
+        option = file_option or f"{variable}=…"
+        return f"it was applied with `-e {option}`, which is not given now"
+
+    def _lost_group(self, group: str) -> str:
+        """Return a phrase if `group` is gone, or is *unfilled*: an inventory script returns it without hosts."""
+        inventory = self._project.inventory
+        is_missing = group not in inventory.groups or group in inventory.unfilled
+        return self._group_phrase(group).format(group) if is_missing else ""
+
     def _group_phrase(self, group: str) -> str:
+        """Return the phrase for the missing `group`, with `{}` in place of its name."""
         return read_log.UNFILLED if group in self._project.inventory.unfilled else _MUST_EXIST[read_log.GROUP]
 
     @cached_property
     def _scripts(self) -> set[str]:
+        """The portable paths of the inventory scripts."""
         paths = filter(is_program, self._project.inventory.parsed)
-        return {portable(Read(read_log.FILE, path), self._project, self._root).name for path in paths}
+        return {self._portable(Read(read_log.FILE, path)).name for path in paths}
 
     def _lost_file(self, source: str, now: Read, commit: str) -> str:
         """Return a phrase if the file `source` is missing, unless git shows that this is on purpose."""
         phrase = self._missing_file(source, now)
         if not phrase or not self._git.has_deleted(source, commit):
             return phrase
-        new = self._git.new_name(source, commit) if now.kind == read_log.VARIABLE else ""
-        return (
-            f"the file {source} was renamed to {new}, which is not in use" if new and new not in self._sources else ""
-        )
+        # Git also shows a renamed file as deleted. If nothing reads it under its new name, that may be a mistake.
+        new_name = self._git.new_name(source, commit) if now.kind == read_log.VARIABLE else ""
+        if new_name and new_name not in self._sources_in_use:
+            return f"the file {source} was renamed to {new_name}, which is not in use"
+        return ""
 
     @cached_property
-    def _sources(self) -> set[str]:
+    def _sources_in_use(self) -> set[str]:
         return {now.source for reads in self._reads.values() for now in reads.values()}
 
     def _missing_file(self, path: str, now: Read) -> str:
+        """Return a phrase if the file or pattern `path`, which once answered the read `now`, is missing."""
         if now.kind == read_log.FILES:
             return f"no file matches {path} any more"
         if now.kind == read_log.ROLE_FILE:
@@ -179,11 +215,23 @@ class InputComparison:
 
     @cached_property
     def _own_directories(self) -> tuple[str, ...]:
+        """The directories of the project, its plays, roles and inventories, each with a trailing slash."""
         loader = self._project.loader
-        plays, roles = (play.basedir for play in loader.plays.values()), (role.path for role in loader.roles.values())
+        plays = (play.basedir for play in loader.plays.values())
+        roles = (role.path for role in loader.roles.values())
         inventories = (files.basedir for files in self._project.inventory.vars_files)
         return tuple({f"{directory}/" for directory in (self._root, *plays, *roles, *inventories)})
 
     @cached_property
     def _managed_paths(self) -> list[str]:
+        """The files that tasks manage on the controller."""
         return [key.id.file for key in self._ledger.entries(CONTROLLER)]
+
+
+def _all_reads(project: Project, trace: Trace) -> set[Read]:
+    """Return what a plan has read: to load the project, on the controller, and in each task."""
+    reads = set(project_reads(project))
+    reads.update(*project.reads.parts.values())
+    for evaluation in trace.evaluations:
+        reads.update(evaluation.reads.all, evaluation.vars_files)
+    return reads
