@@ -6,6 +6,9 @@ step is just applied again, with a note that says why.
 
 `Successors` handles a task that now names another resource, as when `dest: /srv/v1` becomes `dest: /srv/v2`. The old
 one is removed only if a prune could remove it, and if the task is certain to be the one that made it.
+
+A *step* is the plan's entry for one task or loop item. The ledger has a *claim* for each step that manages a resource,
+and that step is its *claimant*. An *orphan* has no claims left. An *implied* resource came without being named.
 """
 
 from __future__ import annotations
@@ -30,7 +33,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.planning.remove.dispositions import Rules
 
@@ -75,7 +78,8 @@ def choose_replacements(
         chosen = step.replacement
         if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
             scope = key_of(host, step, step.managed[0]).scope
-            chosen = chosen and forced.replacement(number, scope, chosen)
+            if chosen is not None:  # the step has asked for a forced replacement
+                chosen = forced.replacement(number, scope, chosen)
             if chosen is None or not chosen.removes_first:
                 chosen = _combine(chosen, successors.replacement(number, scope))
         if chosen is not None:
@@ -115,8 +119,8 @@ class ForcedReplacements:
         If the resource cannot be removed, the result has a note that says why.
         """
         step, entries = self._steps[number], self._inputs.entries(scope)
-        keys = [Key(scope, *item) for item in sorted(requested.resources)]
-        if all(key in self._chosen_removals for key in keys):
+        keys = [Key(scope, *name) for name in sorted(requested.resources)]
+        if all(key in self._chosen_removals for key in keys):  # as for a file whose directory is replaced
             return replace(requested, change=Change.REPLACE)
         if step.lifecycle.get(CREATE_FIRST):
             source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
@@ -126,20 +130,27 @@ class ForcedReplacements:
         roots = [key.id for key in keys if key in entries and self._can_recreate(number, entries[key])]
         if not roots:
             return downgrade_to_reapply(requested, "this task did not create it")
-        present = [
-            item for item in entries.values() if item.attributes is not None and item.key not in self._chosen_removals
+        return self._with_removals(number, scope, requested, roots, entries.values())
+
+    def _with_removals(
+        self, number: int, scope: str, requested: Replacement, roots: list[ResourceId], entries: Iterable[LedgerEntry]
+    ) -> Replacement:
+        """Return `requested` with the removals of `roots` and all inside them, unless one of those has to stay."""
+        existing = [
+            entry for entry in entries if entry.attributes is not None and entry.key not in self._chosen_removals
         ]
-        extent = extent_of(roots, present)
+        extent = extent_of(roots, existing)
         removals = [
-            own_disposition(item, item.claims, self._inputs.rules, with_data=False)
-            for item in present
-            if item.key.id in extent
-            and (not kind_of(item.key.kind).is_part or item.ownership is not Ownership.OBSERVED)
+            own_disposition(entry, entry.claims, self._inputs.rules, with_data=False)
+            for entry in existing
+            if entry.key.id in extent and not _is_unchanged_part(entry)
         ]
-        needed = {item for item in extent if not kind_of(item.kind).is_container}
-        ending = {item.key: item.claims for item in self._inputs.orphans.get(scope, ())}
-        obstacles = [self._obstacle(number, item, extent, ending.get(item.key, ())) for item in removals]
-        obstacles += [f"{describe(e)} needs it" for e in present if e.key.id not in extent and needed & set(e.needs)]
+        ending = {orphan.key: orphan.claims for orphan in self._inputs.orphans.get(scope, ())}
+        obstacles = [self._obstacle(number, removal, extent, ending.get(removal.key, ())) for removal in removals]
+        # A resource that stays may need one that goes, as a file needs its owner. Needed paths do not count.
+        non_paths = {name for name in extent if not kind_of(name.kind).is_container}
+        staying = (entry for entry in existing if entry.key.id not in extent)
+        obstacles += [f"{describe(entry)} needs it" for entry in staying if non_paths & set(entry.needs)]
         if why := next(filter(None, obstacles), ""):
             return downgrade_to_reapply(requested, why)
         ordered = tuple(in_order(removals))
@@ -150,31 +161,35 @@ class ForcedReplacements:
 
         The step's module must have created the resource, and no earlier step may manage it.
         """
-        step, first = self._steps[number], min(entry.claims, key=lambda claim: (claim.implied, claim.order))
+        step = self._steps[number]
+        creator = min(entry.claims, key=lambda claim: (claim.implied, claim.order))  # the oldest that names it
         only_adjusts = short_name(step.action) == "file" and (step.arguments or {}).get("state") in (None, "file")
         is_first = self._first_steps.get(entry.key) == number
-        return entry.ownership is Ownership.OWNED and first.action == step.action and is_first and not only_adjusts
+        return entry.ownership is Ownership.OWNED and creator.action == step.action and is_first and not only_adjusts
 
     @cached_property
     def _first_steps(self) -> Mapping[Key, int]:
         """The position of the first step that manages each resource."""
-        steps = reversed(list(enumerate(self._steps)))
-        return {key_of(self._host, step, item): number for number, step in steps for item in step.managed}
+        first_steps: dict[Key, int] = {}
+        for number, step in enumerate(self._steps):
+            for resource in step.managed:
+                first_steps.setdefault(key_of(self._host, step, resource), number)
+        return first_steps
 
     def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId], ending: Sequence[Claim]) -> str:
         """Return why a forced replacement must not remove this resource, or "". `ending` are its claims that end."""
         name, key = describe(removal.entry), removal.key
         if removal.disposition is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
             return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
-        option = kind_of(key.kind).number_option
+        option = kind_of(key.kind).number_option  # such as `uid`
         if option and (self._steps[number].arguments or {}).get(option) is None:
             return f"without `{option}`, {name} could get another number and lose its files"
-        own = [claim for claim in removal.claims if not claim.implied]
         staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
         if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
             return f"another task manages {name} and does not run after this one"
-        comes_along = not own and any(item in extent for claim in removal.claims for item in claim.along)
-        return "" if comes_along or self._first_steps.get(key, -1) >= number else f"no later task recreates {name}"
+        comes_along = removal.is_implied and any(source in extent for claim in removal.claims for source in claim.along)
+        is_recreated = comes_along or self._first_steps.get(key, -1) >= number
+        return "" if is_recreated else f"no later task recreates {name}"
 
 
 class Successors:
@@ -199,32 +214,44 @@ class Successors:
         if not (create_first or self._inputs.asks(step.address)):
             return None
         new, old = self._new_and_old(number, scope)
-        if not old or not (create_first or any(item.change is Change.CREATE for item in new)):
+        if not old or not (create_first or any(resource.change is Change.CREATE for resource in new)):
             return None
-        orphans = {item.key.id: item for item in self._inputs.orphans.get(scope, ())}
-        keep_reasons = {item.key.id: self._reason_to_keep(number, orphans.get(item.key.id)) for item in old}
-        notes = [f"{describe(item)} is not replaced: {why}" for item in old if (why := keep_reasons[item.key.id])]
-        leaving = [orphans[name] for name, why in keep_reasons.items() if not why]
-        removed = [item for item in leaving if item.changes and step.lifecycle.get("destroy") is not False]
-        removable = (item.entry for item in orphans.values() if item.disposition is Disposition.REMOVE)
-        extent = extent_of([item.key.id for item in removed], removable, with_implied=True)
-        removals = [item for name, item in orphans.items() if name in extent]
-        keys = {item.key for item in removed}
-        removals += [_forget(item) for item in leaving if item.key not in keys]
-        dependents = [item for name, item in orphans.items() if name not in extent and _needs_one_of(item, extent)]
-        if unrelated := next((item for item in dependents if item.claim.claimant not in self._claimant_counts), None):
-            note = f"nothing is replaced: the orphan {describe(unrelated.entry)} needs the old one"
-            return Replacement(notes=(note,))
-        if why := self._reason_to_remove_last(number, removals, dependents):
-            notes.append(f"the old one is removed last: {why}")
-        change = Change.CREATE_THEN_REMOVE if create_first or why or not removed else Change.REPLACE
-        own = tuple(item for item in removals if item.key not in self._chosen_removals)
-        return Replacement(
-            resources=frozenset(item.id for item in new if removed),
-            change=self._chosen_removals[removed[0].key] if removed and not own else change,
-            removals=own,
-            notes=tuple(notes),
-        )
+        orphans = {orphan.key.id: orphan for orphan in self._inputs.orphans.get(scope, ())}
+        notes: list[str] = []
+        leaving: dict[ResourceId, Removal] = {}
+        for entry in old:
+            if why := self._reason_to_keep(number, orphans.get(entry.key.id)):
+                notes.append(f"{describe(entry)} is not replaced: {why}")
+            else:
+                leaving[entry.key.id] = orphans[entry.key.id]
+
+        # An old resource goes with the orphans inside it. With `destroy: false`, it only leaves the ledger.
+        may_destroy = step.lifecycle.get("destroy") is not False
+        removed = [orphan for orphan in leaving.values() if orphan.changes and may_destroy]
+        forgotten = [_forget(orphan) for orphan in leaving.values() if not (orphan.changes and may_destroy)]
+        removable = (orphan.entry for orphan in orphans.values() if orphan.disposition is Disposition.REMOVE)
+        extent = extent_of([orphan.key.id for orphan in removed], removable, with_implied=True)
+        removals = [orphan for name, orphan in orphans.items() if name in extent] + forgotten
+
+        dependents = [
+            orphan for name, orphan in orphans.items() if name not in extent and _needs_one_of(orphan, extent)
+        ]
+        for dependent in dependents:
+            if dependent.claim.claimant not in self._claimant_counts:  # it has no step here that could replace it, too
+                note = f"nothing is replaced: the orphan {describe(dependent.entry)} needs the old one"
+                return Replacement(notes=(note,))
+        if why_last := self._reason_to_remove_last(number, removals, dependents):
+            notes.append(f"the old one is removed last: {why_last}")
+
+        own_removals = tuple(removal for removal in removals if removal.key not in self._chosen_removals)
+        if removed and not own_removals:  # another step removes all of it, and so decides when
+            change = self._chosen_removals[removed[0].key]
+        elif create_first or why_last or not removed:
+            change = Change.CREATE_THEN_REMOVE
+        else:
+            change = Change.REPLACE
+        successors = [resource.id for resource in new] if removed else []
+        return Replacement(resources=frozenset(successors), change=change, removals=own_removals, notes=tuple(notes))
 
     def _reason_to_remove_last(self, number: int, removals: Sequence[Removal], dependents: Sequence[Removal]) -> str:
         """Return why `removals` must wait until all tasks have run, or "".
@@ -236,13 +263,16 @@ class Successors:
             return f"it inherits {CREATE_FIRST} from '{step.lifecycle[SPREAD_FROM]}'"
         if step.lifecycle.get(CREATE_FIRST):
             return ""
-        paths = {item.key.identity for item in removals if item.key.kind == "path"}
+        paths = {removal.key.identity for removal in removals if removal.key.kind == "path"}
         for later in self._steps[number:]:
             if isinstance(source := (later.arguments or {}).get("src"), str) and source.rstrip("/") in paths:
                 return f"'{later.name}' reads it"
-        if any(item.key.kind == "user" for item in removals) and any(not item.changes for item in dependents):
+        removes_user = any(removal.key.kind == "user" for removal in removals)
+        if removes_user and any(not dependent.changes for dependent in dependents):
             return "the new user could get its uid, and so own the files that it leaves behind"
-        for removal in () if CREATE_FIRST in step.lifecycle else removals:
+        if CREATE_FIRST in step.lifecycle:  # an explicit `false` overrides what the ledger has recorded
+            return ""
+        for removal in removals:
             if any(claim.lifecycle.get(CREATE_FIRST) and claim.address != step.address for claim in removal.claims):
                 return f"{describe(removal.entry)} was applied with {CREATE_FIRST}"
         return ""
@@ -254,16 +284,18 @@ class Successors:
         package replaces a particular old one.
         """
         step = self._steps[number]
-        wanted = {item.id: item for item in step.managed if item.after is not None}
-        named = {item.id for item in step.resources}
+        wanted = {resource.id: resource for resource in step.managed if resource.after is not None}
+        named = {resource.id for resource in step.resources}
         claimed = self._entries_by_claimant(scope).get(self._claimants[number], ())
-        old = [item for item in claimed if item.key.id not in named]
-        outer = outermost([*wanted, *(item.key.id for item in old)] if old else (), wanted)
-        top_level = [item for name, item in wanted.items() if name in outer]
-        counts = Counter(item.id.kind for item in top_level)
-        new = [item for item in top_level if counts[item.id.kind] == 1]
-        old = [item for item in old if counts[item.key.kind] == 1]
-        return new, [item for item in old if item.key.id in outer]
+        old = [entry for entry in claimed if entry.key.id not in named]
+        if not old:
+            return [], []
+        # What lies inside one of the step's directories neither replaces anything nor is replaced.
+        outer = outermost([*wanted, *(entry.key.id for entry in old)], wanted)
+        top_level = [resource for name, resource in wanted.items() if name in outer]
+        count_by_kind = Counter(resource.id.kind for resource in top_level)
+        new = [resource for resource in top_level if count_by_kind[resource.id.kind] == 1]
+        return new, [entry for entry in old if count_by_kind[entry.key.kind] == 1 and entry.key.id in outer]
 
     def _reason_to_keep(self, number: int, orphan: Removal | None) -> str:
         """Return why step `number` must not remove its old resource, or "". `orphan` is what a prune would do to it."""
@@ -286,12 +318,17 @@ class Successors:
         return next((reason for reason, applies in reasons.items() if applies), "")
 
 
+def _is_unchanged_part(entry: LedgerEntry) -> bool:
+    """Whether `entry` is a line or block of a file that pyplay has never had to change."""
+    return kind_of(entry.key.kind).is_part and entry.ownership is Ownership.OBSERVED
+
+
 def _claimed_in(inputs: ReplacementInputs, scope: str) -> Mapping[tuple[str, ...], list[LedgerEntry]]:
     return by_claimant(inputs.entries(scope).values())
 
 
 def _needs_one_of(orphan: Removal, resources: Collection[ResourceId]) -> bool:
-    return orphan.disposition is not Disposition.RELEASE and any(item in resources for item in orphan.entry.needs)
+    return orphan.disposition is not Disposition.RELEASE and any(need in resources for need in orphan.entry.needs)
 
 
 def _forget(removal: Removal) -> Removal:

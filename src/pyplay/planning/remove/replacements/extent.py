@@ -25,8 +25,8 @@ def outermost(resources: Iterable[ResourceId], containers: Iterable[ResourceId])
 
     This takes linear time, since a host may report thousands of resources.
     """
-    paths = {item.identity for item in containers if kind_of(item.kind).is_container}
-    return {item for item in resources if not _is_inside(item.identity, paths)}
+    paths = {resource.identity for resource in containers if kind_of(resource.kind).is_container}
+    return {resource for resource in resources if not _is_inside(resource.identity, paths)}
 
 
 def extent_of(
@@ -36,20 +36,27 @@ def extent_of(
 
     If `with_implied` is true, also add the resources that came along with them, such as a package's dependencies.
     """
-    extent, pending, entries = set(roots), list(roots), list(entries)
+    entries = list(entries)
+    extent, pending = set(roots), list(roots)
     ancestors = {part for root in roots for part in _prefixes(root.identity)}
     paths = PathIndex((entry.key.identity, entry.key.id) for entry in entries)
     implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
     for entry in entries:
-        for source in (item for claim in entry.claims for item in claim.along):
-            implied_by[source].append(entry.key.id)
+        for claim in entry.claims:
+            for source in claim.along:  # the resources with which this one came
+                implied_by[source].append(entry.key.id)
     while pending:
-        item = pending.pop()
-        found = implied_by[item] if with_implied or item.kind == "archive" else []
-        if kind_of(item.kind).is_container:
-            found = [*found, *paths.take(item.identity + "/"), *paths.take(item.identity + "#")]
-        for other in found:
-            if other not in extent and (not kind_of(other.kind).is_container or other.identity not in ancestors):
+        resource = pending.pop()
+        members: list[ResourceId] = []
+        if with_implied or resource.kind == "archive":
+            members += implied_by[resource]
+        if kind_of(resource.kind).is_container:
+            members += paths.take(resource.identity + "/")  # what is in a directory
+            members += paths.take(resource.identity + "#")  # the lines and blocks of a file
+        for other in members:
+            # A parent directory stays, even if it was created along with a root.
+            is_parent = kind_of(other.kind).is_container and other.identity in ancestors
+            if other not in extent and not is_parent:
                 extent.add(other)
                 pending.append(other)
     return extent
@@ -67,10 +74,11 @@ def _prefixes(identity: str) -> Iterable[str]:
 def effect_of_removing(task: str, roots: Collection[ResourceId], entries: Collection[LedgerEntry]) -> Effect:
     """Return the worst-case effect of removing `roots`. `entries` are the ledger's entries for the machine."""
     extent = extent_of(roots, entries, with_implied=True)
-    has_actions = any(
-        ON_DESTROY in claim.lifecycle for item in entries if item.key.id in extent for claim in item.claims
-    )
-    if has_actions or any(not kind_of(item.kind).affects_one_path and item.kind != "data" for item in extent):
+    claims = (claim for entry in entries if entry.key.id in extent for claim in entry.claims)
+    has_actions = any(ON_DESTROY in claim.lifecycle for claim in claims)
+    kinds = {resource.kind for resource in extent} - {"data"}
+    # A destroy action may change anything on the machine, and so may the removal of a package, for example.
+    if has_actions or not all(kind_of(kind).affects_one_path for kind in kinds):
         return Effect(task=task, marks=(OPAQUE,))
-    paths = {item.file for item in extent}
+    paths = {resource.file for resource in extent}
     return Effect(task=task, paths=tuple(path + "/" for path in sorted(paths) if path.startswith("/")))
