@@ -3,6 +3,9 @@
 The apply runs the playbooks again, so it meets tasks, not steps. A step is found by its task's address and its position
 in the loop. That may give several: a handler can run at several flushes, and an include for several items. The caller
 then chooses by the arguments.
+
+An *address* names a task across runs, as in `site.yml > Web > Copy key`. The *stable* address leaves out the loop items
+of includes, so all copies of an included task share it.
 """
 
 from __future__ import annotations
@@ -51,7 +54,7 @@ class Approvals:
         return [step for step in steps if step.address == address] or steps
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:
-        """Return the keys that only the loop items at the position `item` and after it have."""
+        """Return the keys, such as `[blog]`, that only the loop items at the position `item` and after it have."""
         task = stable_address(address)
         steps = [step for step in self.host(host).steps if stable_address(step.address) == task]
         return {step.key for step in steps} - {step.key for step in steps if step.item < item}
@@ -81,5 +84,6 @@ def _index(steps: Iterable[Step]) -> Mapping[tuple[str, int], Sequence[Step]]:
 
 
 def _find(index: Mapping[tuple[str, int], Sequence[Step]], address: str, item: int) -> list[Step]:
+    """Return the steps for this loop item, and those that stand for a whole loop whose items the plan did not know."""
     task = stable_address(address)
     return [*index.get((task, item), ()), *index.get((task, WHOLE_TASK), ())]

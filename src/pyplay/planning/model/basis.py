@@ -1,10 +1,12 @@
 """Compare a plan with the ledger: when it is made, and again before it is applied.
 
-A probe shows only that a file differs from its task. The ledger knows what was applied last, and so gives the *cause*:
-the playbook has changed, the host has drifted, or both.
+Check mode shows only that a file differs from its task. The ledger knows what was applied last, and so gives the
+*cause*: the playbook has changed, the host has drifted, or both.
 
 The plan also notes the version of each entry that it changes, as part of its `Basis`. If another run has written one of
 them by the time of the apply, the plan is *stale*. This is optimistic locking, so planning needs no lock.
+
+The ledger is read by *scope*: the machine or server that has the resources.
 """
 
 from __future__ import annotations
@@ -12,7 +14,7 @@ from __future__ import annotations
 import hashlib
 from collections import defaultdict
 from operator import attrgetter
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.drift import cause_of, is_put_back
@@ -35,6 +37,16 @@ _verdict = attrgetter("verdict")
 Causes = dict[tuple[str, int], dict[int, str]]  # keyed by (host, step index), then by the resource's `id()`
 
 
+class _Use(NamedTuple):
+    """A resource that the plan manages, and the call that does so. `position` is that of its step on `host`."""
+
+    key: Key
+    host: str
+    position: int
+    call: Call
+    resource: Resource
+
+
 def planned_hosts(plan: Plan) -> Iterator[tuple[str, HostPlan]]:
     """Yield the hosts that were planned successfully. An apply works only on these."""
     return ((name, host) for name, host in plan.hosts.items() if host.status is HostStatus.PLANNED)
@@ -44,25 +56,29 @@ def hosts_by_scope(plan: Plan) -> dict[str, list[str]]:
     """Return the scopes in which `plan` manages resources, each with the hosts that manage them."""
     hosts: defaultdict[str, list[str]] = defaultdict(list)
     for name, host in planned_hosts(plan):
-        managed = (
-            (step, resource) for step in host.steps for resource in step.resources if resource.change is not Change.READ
-        )
-        for scope in {resource.endpoint or step.scope or name for step, resource in managed}:
+        scopes = {
+            resource.endpoint or step.scope or name  # a server, a delegate, or the host itself
+            for step in host.steps
+            for resource in step.resources
+            if resource.change is not Change.READ
+        }
+        for scope in scopes:
             hosts[scope].append(name)
     return dict(hosts)
 
 
-def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key, str, int, Call, Resource]]:
-    """Yield `(key, host, step index, call, resource)` for each resource that the plan manages in `scope`."""
+def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[_Use]:
+    """Yield each resource that the steps of `hosts` manage in `scope`."""
     for host in hosts:
         for position, step in enumerate(plan.hosts[host].steps):
-            for call, resource in ((sent, reported) for sent in step.calls for reported in sent.resources):
-                if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope == scope:
-                    yield key, host, position, call, resource
+            for call in step.calls:
+                for resource in call.resources:
+                    if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope == scope:
+                        yield _Use(key, host, position, call, resource)
 
 
 def _keys(plan: Plan, scope: str, hosts: Collection[str]) -> list[Key]:
-    return [key for key, *_ in _uses(plan, scope, hosts)]
+    return [use.key for use in _uses(plan, scope, hosts)]
 
 
 def compare_with_ledger(
@@ -81,17 +97,16 @@ def compare_with_ledger(
     for scope, hosts in hosts_by_scope(plan).items():
         if only_causes and changing_hosts.isdisjoint(hosts):
             continue
-        entries, uses = ledger.entries(scope), list(_uses(plan, scope, hosts))
-        changing = {key.id: _version(entries, key) for key, *_, resource in uses if resource.changes}
-        versions[scope] = Versions(changing, _digest(entries, [key for key, *_ in uses]))
+        entries = ledger.entries(scope)
+        uses = list(_uses(plan, scope, hosts))
+        changing = {use.key.id: _version(entries, use.key) for use in uses if use.resource.changes}
+        versions[scope] = Versions(changing, _digest(entries, [use.key for use in uses]))
         if entries and scope not in replaced:
             _add_causes(causes, uses, entries, ledger)
     return _with_causes(plan, causes), versions
 
 
-def _add_causes(
-    causes: Causes, uses: list[tuple[Key, str, int, Call, Resource]], entries: Mapping[Key, LedgerEntry], ledger: Ledger
-) -> None:
+def _add_causes(causes: Causes, uses: list[_Use], entries: Mapping[Key, LedgerEntry], ledger: Ledger) -> None:
     """Add to `causes` why the resources in `uses` change. `entries` are those of their scope."""
     digests: dict[int, str] = {}  # of the arguments, by the call's `id()`
     recorded: dict[Key, tuple[LedgerEntry | None, set[str]]] = {}
@@ -102,16 +117,17 @@ def _add_causes(
             digests[id(call)] = ledger.codec.arguments_digest(portable_arguments(call.args), call.secret)
         if key not in recorded:
             recorded[key] = _with_arguments(entries.get(key))
-        entry, arguments = recorded[key]
-        if entry is None or not is_put_back(entry, resource.before, entries, ledger.arguments):
-            cause = cause_of(entry, resource, same_arguments=digests[id(call)] in arguments)
-            if may_keep_content(resource):  # its arguments differ by a placeholder, which nobody has wanted
-                cause = "drift" if cause in ("drift", "both") else ""
-            causes[host, position][id(resource)] = cause
+        entry, recorded_digests = recorded[key]
+        if entry is not None and is_put_back(entry, resource.before, entries, ledger.arguments):
+            continue  # the task removes lines that other tasks add, so their return is no drift
+        cause = cause_of(entry, resource, same_arguments=digests[id(call)] in recorded_digests)
+        if may_keep_content(resource):  # its arguments differ by a placeholder for unknown text, not by an edit
+            cause = "drift" if cause in ("drift", "both") else ""
+        causes[host, position][id(resource)] = cause
 
 
 def _with_arguments(entry: LedgerEntry | None) -> tuple[LedgerEntry | None, set[str]]:
-    """Return `entry`, condensed if it has many claims, and the digests of the arguments in all its claims."""
+    """Return `entry`, condensed if many tasks manage it, and the digests of the arguments of all those tasks."""
     if entry is None:
         return None, set()
     condensed = ClaimIndex(entry.claims).condense(entry) if len(entry.claims) > MANY_CLAIMS else entry
@@ -119,8 +135,10 @@ def _with_arguments(entry: LedgerEntry | None) -> tuple[LedgerEntry | None, set[
 
 
 def _with_causes(plan: Plan, causes: Causes) -> Plan:
+    """Return a copy of `plan` in which the resources have their `causes`."""
     shared: dict[tuple[int, tuple[tuple[int, str], ...]], Step] = {}  # equal hosts keep sharing their steps
-    steps = {host: list(plan.hosts[host].steps) for host in {host for host, _ in causes}}
+    affected_hosts = {host for host, _ in causes}
+    steps = {host: list(plan.hosts[host].steps) for host in affected_hosts}
     for (host, position), by_resource in causes.items():
         step = steps[host][position]
         variant = id(step), tuple(by_resource.items())
@@ -172,11 +190,10 @@ def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[
         entries, changing = ledger.entries(scope), plan.ledger.versions[scope].changing
         for key in dict.fromkeys(_keys(plan, scope, hosts)):
             entry = entries.get(key)
-            if entry is not None and entry.run > run:
+            is_own_write = key in reported or (entry is not None and entry.run == run)
+            if entry is not None and entry.run > run:  # the names of runs sort by time
                 yield f"{entry.shown} has been changed by run {entry.run}"
-            elif key in reported or key.id not in changing or (entry is not None and entry.run == run):
-                continue
-            elif _version(entries, key) != changing[key.id]:
+            elif not is_own_write and key.id in changing and _version(entries, key) != changing[key.id]:
                 yield f"a {key.kind} on {scope} has been recorded again"
 
 
@@ -185,4 +202,5 @@ def _version(entries: Mapping[Key, LedgerEntry], key: Key) -> int:
 
 
 def _digest(entries: Mapping[Key, LedgerEntry], keys: Collection[Key]) -> str:
-    return hashlib.sha256(repr([_version(entries, key) for key in sorted(set(keys))]).encode()).hexdigest()[:16]
+    versions = [_version(entries, key) for key in sorted(set(keys))]
+    return hashlib.sha256(repr(versions).encode()).hexdigest()[:16]

@@ -27,7 +27,10 @@ from pyplay.templating.secrecy.short import SecretPair
 from pyplay.templating.secrets import DerivedWord, SecretWord
 from pyplay.templating.vault_values import DecryptedText
 
-_TAG, _ROW, _TUPLE = _MARKS = "$", "@", "()"
+_TAG = "$"  # `{"$": "step", "address": …}` is a record, and `{"$": "date", "v": […]}` a value with its parts
+_ROW = "@"  # `{"@": 3}` is the value of row 3, counted from 0
+_TUPLE = "()"  # `{"()": [1, 2]}` is a tuple
+_MARKS = (_TAG, _ROW, _TUPLE)
 _dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 _TAGS: Mapping[type, str] = {
@@ -88,13 +91,15 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
 
 
 class _Encoder:
+    """Converts values to JSON data, and collects the `rows` to which that data refers."""
+
     def __init__(self, *, share_maps: bool) -> None:
         self.rows: dict[str, dict[str, int]] = {}  # the reference to each row, by its text
         self._share_maps = share_maps
         self._shared: dict[int, tuple[dict[str, int], Any]] = {}  # by identity; holding the value keeps its id unique
 
     def data(self, value: Any) -> Any:
-        """Return `value` as JSON data."""
+        """Return `value` as JSON data. Scalar members are tested inline, which saves a call for each."""
         kind: Any = value.__class__
         if kind in JSON_SCALARS:
             return value
@@ -103,7 +108,9 @@ class _Encoder:
         if kind is tuple:
             return {_TUPLE: [item if item.__class__ in JSON_SCALARS else self.data(item) for item in value]}
         if shared := self._shared.get(id(value)):
-            return shared[0]
+            reference, _value = shared
+            return reference
+        # A dict is written as it is if all its keys are plain strings, and none could be taken for a mark.
         if kind is dict and value.keys().isdisjoint(_MARKS) and {str}.issuperset(map(type, value)):
             data = {key: item if item.__class__ in JSON_SCALARS else self.data(item) for key, item in value.items()}
             return self._share(value, data) if self._share_maps else data
@@ -113,13 +120,16 @@ class _Encoder:
         return self._record(value, kind) if kind in _RECORD_TAGS else self.data(_as_builtin(value))
 
     def _record(self, value: Any, kind: Any) -> Any:
+        """Return the data of a record, without the fields that have their default."""
         data: dict[str, Any] = {_TAG: _RECORD_TAGS[kind]}
         for name, stored, default in _fields(kind):
             if (member := getattr(value, name)) is not default:
                 data[stored] = member if member.__class__ in JSON_SCALARS else self.data(member)
-        return data if kind.__hash__ is None or isinstance(value, tuple) else self._share(value, data)
+        is_mutable = kind.__hash__ is None
+        return data if is_mutable or isinstance(value, tuple) else self._share(value, data)
 
     def _share(self, value: Any, data: Any) -> dict[str, int]:
+        """Return a reference to the row that holds `data`. Add that row if it is new."""
         reference = self.rows.setdefault(_dumps(data), {_ROW: len(self.rows)})
         self._shared[id(value)] = reference, value
         return reference
@@ -129,6 +139,7 @@ def _as_builtin(value: Any) -> Any:
     """Convert an instance of a subclass to its built-in base type. Raises TypeError."""
     kind: type = value.__class__
     bases: Any = ((str, str.__str__), (Mapping, dict), (list, list), (tuple, tuple), (int, int), (float, float))
+    # A named tuple or enum of ours that `RECORDS` lacks is refused, since it would come back without its type.
     is_untagged_record = kind.__module__.startswith("pyplay.") and (hasattr(kind, "_fields") or issubclass(kind, Enum))
     for base, convert in bases:
         if issubclass(kind, base) and not is_untagged_record:

@@ -74,8 +74,8 @@ class Forecast:
 
     def __init__(self) -> None:
         self.first = ""  # the first task that may alter the machine
-        self._marks: dict[str, str] = {}
-        self._kinds: dict[str, str] = {}
+        self._marks: dict[str, str] = {}  # by mark: the first task that has it
+        self._kinds: dict[str, str] = {}  # by kind of resource: the last task that changes one
         self._changed: dict[tuple[str, ResourceId], _LastChange] = {}  # by endpoint ("" if it has none) and resource
         self._removed: set[str] = set()  # the paths that were removed, even if they have been created again
         self._removed_lines: set[tuple[str, Any]] = set()  # the file and digest of each part that is removed
@@ -101,11 +101,13 @@ class Forecast:
             self._kinds[resource.id.kind] = task
             if resource.id.kind == "path" and resource.after is None and resource.before is not None:
                 self._removed.add(resource.id.identity)
+            # A *part* is a line or block of a file.
             elif resource.id.kind == "part" and resource.before is not None and resource.after is None:
                 self._removed_lines.add(_lines_of(resource))
             elif resource.id.kind == "part" and resource.after is not None:
                 self._removed_lines.discard((resource.id.file, resource.after.get("content")))
-        for path in (*effect.paths, *(path for resource in effect.resources for path in resource.writes)):
+        written = [path for resource in effect.resources for path in resource.writes]
+        for path in (*effect.paths, *written):
             self._written[path] = task
             self._written_below.update(dict.fromkeys(_directories_above(path), task))
 
@@ -128,9 +130,9 @@ class Forecast:
         A name may lack the suffix of `cron.service`, or the architecture of `cron:amd64`.
         """
         return first_cause(
-            task
-            for (_, (_, identity)), (task, _) in self._changed.items()
-            if identity in names or identity.removesuffix(".service").partition(":")[0] in names
+            change.task
+            for (_endpoint, resource), change in self._changed.items()
+            if resource.identity in names or resource.identity.removesuffix(".service").partition(":")[0] in names
         )
 
     def writes(self, path: str) -> str:
@@ -152,9 +154,14 @@ class Forecast:
 
     def rewrites(self, path: str) -> str:
         """Return a task that replaces the whole content of the file `path`."""
-        task, file = self._changed.get(("", ResourceId("path", path)), ("", None))
-        old = file and file.before and file.before.get("content")
-        return task if file and file.after and old and file.after.get("content") != old else ""
+        earlier = self._changed.get(("", ResourceId("path", path)))
+        if earlier is None:
+            return ""
+        before, after = earlier.resource.before, earlier.resource.after
+        if not before or not after:  # the task creates or removes the file
+            return ""
+        old_content = before.get("content")
+        return earlier.task if old_content and after.get("content") != old_content else ""
 
     def provides(self, needed: ResourceId) -> bool:
         """Whether an earlier task is predicted to create `needed`, which does not exist now."""
@@ -199,20 +206,22 @@ class Forecast:
         links_left = _MAX_LINKS + len(pending)
         while pending:
             path = pending.pop()
-            for part in (candidate.rstrip("/") for candidate in (path, *_directories_above(path))):
-                earlier = self._changed.get(("", ResourceId("path", part)))
-                if earlier is None or part in predicted:
+            for path_or_parent in (path, *_directories_above(path)):
+                prefix = path_or_parent.rstrip("/")
+                earlier = self._changed.get(("", ResourceId("path", prefix)))
+                if earlier is None or prefix in predicted:
                     continue
-                after = predicted[part] = earlier.resource.after
+                after = predicted[prefix] = earlier.resource.after
                 if after and isinstance(target := after.get("target"), str) and links_left:
                     links_left -= 1
-                    pending.append(
-                        posixpath.normpath(posixpath.join(part, "..", target) + path[len(part) :])[:_PATH_MAX]
-                    )
+                    # If `/srv/current` will link to `v2`, then `/srv/current/conf` leads on to `/srv/v2/conf`.
+                    resolved = posixpath.join(prefix, "..", target) + path[len(prefix) :]
+                    pending.append(posixpath.normpath(resolved)[:_PATH_MAX])
         return predicted
 
 
 def _lines_of(part: Resource) -> tuple[str, Any]:
+    """Return the file of `part`, and the digest of its present lines."""
     return part.id.file, (part.before or {}).get("content")
 
 

@@ -41,9 +41,13 @@ def claimant_of(stack: str, host: str, step: Step) -> tuple[str, str, str, str]:
 def reports_of(
     stack: str, host: str, step: Step, codec: RowCodec, *, sources: str = "", with_blobs: bool = True
 ) -> Iterator[Report]:
-    """Yield a report for each resource that `step` manages. A call that failed reports only what it changed."""
+    """Yield a report for each resource that `step` manages. A call that failed reports only what it changed.
+
+    `stack` names the playbook's share of the ledger, and `sources` identifies the inventory. Without `with_blobs`, the
+    reports have only the digest of the arguments, and not their stored form.
+    """
     for call in step.calls:
-        managed = [item for item in call.resources if item.change is not Change.READ]
+        managed = [resource for resource in call.resources if resource.change is not Change.READ]
         if not managed:
             continue
         args = portable_arguments(call.args)
@@ -51,31 +55,37 @@ def reports_of(
             digest, blob = codec.arguments(args, call.secret)
         else:
             digest, blob = codec.arguments_digest(args, call.secret), b""
-        direct = tuple(item.id for item in managed if not item.implied)
-        # The identity of a line or block is `FILE#SELECTOR`.
-        edits = any("#" in item.identity and item.kind != "path" for item in direct)
-        receipt = _receipt(host, step, call, codec, len(direct))
-        along = sources_of_implied(managed) if len(direct) < len(managed) else ()
-        has_secret_source = len(direct) < len(managed) and _has_secret_identity(call)
-        pinned = any("version" in (*(item.after or ()), *item.unknown) for item in managed) and is_pinned(args)
+        named = [resource.id for resource in managed if not resource.implied]
+        receipt = _receipt(host, step, call, codec, len(named))
+        tainted = step.tainted or call.failed
+
+        # An implied resource is linked to the named ones that it came along with. That link may reveal a secret name.
+        has_implied = len(named) < len(managed)
+        along = sources_of_implied(managed) if has_implied else ()
+        has_secret_source = has_implied and _has_secret_identity(call)
+
+        # These decide which attributes are *watched* for drift. The identity of a line or block is `FILE#SELECTOR`.
+        edits_lines = any("#" in identity and kind != "path" for kind, identity in named)
+        pins_version = any(map(_has_version, managed)) and is_pinned(args)
+
         for resource in managed:
-            if resource.changes or not call.failed:
-                fields = {
-                    "arguments": digest,
-                    "sources": sources,
-                    "receipt": "" if resource.implied else receipt,
-                    "present": resource.after is not None,
-                    "watched": _not_ignored(
-                        watched_attributes(resource, short_name(call.module), args, edits=edits, pinned=pinned), step
-                    ),
-                    "implied": resource.implied,
-                    "along": along if resource.implied else (),
-                    "secret": step.secret or (resource.implied and has_secret_source),
-                }
-                claim, tainted = _claim(stack, host, step, call, fields), step.tainted or call.failed
-                yield Report(
-                    key=key_of(host, step, resource), claim=claim, resource=resource, tainted=tainted, blob=blob
-                )
+            if call.failed and not resource.changes:
+                continue
+            watched = watched_attributes(
+                resource, short_name(call.module), args, edits=edits_lines, pinned=pins_version
+            )
+            fields = {
+                "arguments": digest,
+                "sources": sources,
+                "receipt": "" if resource.implied else receipt,
+                "present": resource.after is not None,
+                "watched": _not_ignored(watched, step),
+                "implied": resource.implied,
+                "along": along if resource.implied else (),
+                "secret": step.secret or (resource.implied and has_secret_source),
+            }
+            claim = _claim(stack, host, step, call, fields)
+            yield Report(key=key_of(host, step, resource), claim=claim, resource=resource, tainted=tainted, blob=blob)
 
 
 def planned_reports(basis: Basis, host: str, step: Step, codec: RowCodec, sources: str = "") -> Iterator[Report]:
@@ -94,16 +104,21 @@ def _receipt(host: str, step: Step, call: Call, codec: RowCodec, count: int) -> 
         return ""
     caller = host, step.address, step.key, step.name, step.action, f"{step.route}{step.private}"
     digest = call_digest(codec, caller, call.module, call.args)
-    return digest and f"{digest}:{count}"
+    return f"{digest}:{count}" if digest else ""
+
+
+def _has_version(resource: Resource) -> bool:
+    return "version" in (resource.after or ()) or "version" in resource.unknown
 
 
 def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
+    """Return `attributes` without those that the task lists under `ignore_changes`."""
     ignored = step.lifecycle.get("ignore_changes", ())
     return () if "all" in ignored else tuple(name for name in attributes if name.partition(":")[0] not in ignored)
 
 
 def _has_secret_identity(call: Call) -> bool:
-    return any(name in item.secret for item in call.resources for name in (IDENTITY, SELECTOR))
+    return any(name in resource.secret for resource in call.resources for name in (IDENTITY, SELECTOR))
 
 
 def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, Any]) -> Claim:

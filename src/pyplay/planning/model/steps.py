@@ -5,6 +5,9 @@ and each call the resources that the host reported, with their state before and 
 
 `predict` makes the steps, `render` shows them, and `apply` checks the real calls against them. Applies and recorded
 runs describe what they have done as steps, too, so the ledger is written from one kind of data.
+
+A step is predicted from a *probe*, a module call in check mode. It is *settled* if no earlier step can affect what the
+probe saw. The *ledger* is the database of applied resources, like Terraform's state.
 """
 
 from __future__ import annotations

@@ -64,7 +64,8 @@ def agrees(planned: object, actual: object) -> bool:
     if is_list(planned) and is_list(actual):
         if len(planned) == len(actual):
             return all(map(agrees, planned, actual))
-        return 0 < len(planned) - len(actual) <= sum(isinstance(member, Pending) for member in planned)
+        omitted = len(planned) - len(actual)  # only an unknown member can have turned out to be `omit`
+        return 0 < omitted <= sum(isinstance(member, Pending) for member in planned)
     return planned == actual
 
 
