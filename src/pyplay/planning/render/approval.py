@@ -24,7 +24,7 @@ def check_can_ask(playbooks: Sequence[str], hint: str = "") -> None:
     if not sys.stdin.isatty():
         hint = hint or "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
         missing = next((path for path in playbooks if not exists(path)), None)
-        if missing and split_name(missing) is None:
+        if missing and split_name(missing) is None:  # a collection's playbook, `ns.collection.name`, is no path
             raise AuthorError.of("missing-playbook", f"plan or playbook {missing} not found")
         raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help=hint)
 

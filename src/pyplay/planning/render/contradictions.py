@@ -59,11 +59,14 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
     """
     if added := [line for resource in observed for line in added_lines(resource)]:
         return added
-    planned, actual = ({resource.id: resource for resource in side} for side in (approved.resources, observed))
+    planned = {resource.id: resource for resource in approved.resources}
+    actual = {resource.id: resource for resource in observed}
     lines: list[str] = []
     for key in planned | actual:
-        if key not in planned or key not in actual:
-            differences = ["not in the plan" if key in actual else "planned, but the task no longer produces it"]
+        if key not in planned:
+            differences = ["not in the plan"]
+        elif key not in actual:
+            differences = ["planned, but the task no longer produces it"]
         else:
             differences = _differences(planned[key], actual[key], settled=settled)
         lines += [f"{key.kind} {key.identity}: {difference}" for difference in differences]
@@ -78,15 +81,16 @@ def edited_lines(planned: Sequence[Any], actual: Any, mask: Callable[[str], str]
     """
     import difflib  # noqa: PLC0415  # rarely needed
 
-    parts = actual if is_list(actual) else [actual]
+    actual_diffs = actual if is_list(actual) else [actual]
     # If the plan has no diff, the file already had the desired content then.
-    then, now = _texts(planned, "before") or _texts(parts, "after"), _texts(parts, "before")
-    if len(then) != 1 or len(now) != 1:
+    texts_then = _texts(planned, "before") or _texts(actual_diffs, "after")
+    texts_now = _texts(actual_diffs, "before")
+    if len(texts_then) != 1 or len(texts_now) != 1:
         return []
     former = FormerSecrets()  # where the task writes a secret, both versions may have one
-    for wanted in _texts([*planned, *parts], "after"):
-        former.learn(({"before": text, "after": wanted} for text in (*then, *now)), mask)
-    shown = former.hidden_in({"before": mask(then[0]), "after": mask(now[0])})
+    for wanted in _texts([*planned, *actual_diffs], "after"):
+        former.learn(({"before": text, "after": wanted} for text in (*texts_then, *texts_now)), mask)
+    shown = former.hidden_in({"before": mask(texts_then[0]), "after": mask(texts_now[0])})
     old, new = (shown[side].splitlines()[:_MAX_COMPARED] for side in ("before", "after"))
     lines = [f"  {line[:_WIDTH]}" for line in difflib.unified_diff(old, new, "in the plan", "now", n=0, lineterm="")]
     return lines if len(lines) <= _MAX_SHOWN else [*lines[:_MAX_SHOWN], "  … (a new plan shows the rest)"]
@@ -111,12 +115,11 @@ def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[
     if settled and planned.before is not None and actual.before is not None:
         lines += state_differences(planned.before, actual.before)
     if not lines and planned.after is not None and actual.after is not None:
-        lines += [
-            f"{name} would not get the planned value"
-            if name in DIGESTS
-            else f"{name} was planned to become {old}, but would become {new}"
-            for name, old, new in _differing_values(planned.after, actual.after)
-        ]
+        for name, old, new in _differing_values(planned.after, actual.after):
+            if name in DIGESTS:
+                lines.append(f"{name} would not get the planned value")
+            else:
+                lines.append(f"{name} was planned to become {old}, but would become {new}")
     return lines
 
 

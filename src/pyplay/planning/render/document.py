@@ -1,12 +1,16 @@
 """Convert a plan to the JSON document that users see. It contains no secrets.
 
 `pyplay plan --json` prints the document, and the text output is made from it. See `docs/reference/plan-format.md`.
+
+A *step* is one task or loop item on one host. It is *settled* if no earlier step can affect its prediction, and
+*undecided* if it depends on a value that only the apply will know. It is *private* if its task has `no_log`.
 """
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.contents import COUNTS
@@ -39,17 +43,41 @@ def document_of(
     `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. If `brief` is true,
     the steps that are certain to change nothing are counted but not listed.
     """
+    groups = _host_groups(plan, hide, diff_text, brief=brief)
+    return {
+        "format_version": FORMAT_VERSION,
+        "complete": plan.is_complete,
+        **_if_set(destroy=plan.destroys),
+        "has_work": plan.has_work,
+        "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
+        "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
+        **_if_set(unreached=hide(list(plan.unreached))),
+        "orphans": orphans_document(plan.orphans, hide, diff_text),
+        "groups": groups,
+    }
+
+
+def _if_set(**keys: Any) -> dict[str, Any]:
+    """Return the optional `keys` of a document, without those that are empty or false."""
+    return {name: value for name, value in keys.items() if value}
+
+
+def _host_groups(
+    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], *, brief: bool
+) -> list[dict[str, Any]]:
+    """Return a group for each set of hosts whose steps look the same."""
     # Equal entries get the same number. Hosts are then grouped by their numbers, without comparing whole entries.
     numbers: dict[str, int] = {}
     entries_by_step: dict[int, dict[str, Any]] = {}  # by the identity of the step
     numbers_by_step: dict[int, int] = {}
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
-    unreached, diffs = set(plan.unreached), _diff_texts(plan, hide, diff_text)
+    unreached = set(plan.unreached)
+    diffs = _diff_texts(plan, hide, diff_text)
     for name, host in plan.hosts.items():
         if name in unreached and not host.steps:
             continue
         listed = [step for step in host.steps if not (brief and _is_idle(step))]
-        totals = _totals(host) if brief else {}
+        totals = _totals(host) if brief else {}  # hosts may also differ in the steps that are only counted
         for step in listed:
             if id(step) not in entries_by_step:
                 entry = _step(step, hide, diffs.get(id(step), ""), has_ledger=plan.ledger is not None)
@@ -60,19 +88,7 @@ def document_of(
             steps = [entries_by_step[id(step)] for step in listed]
             groups[key] = {"hosts": [], "status": host.status.value, "totals": _totals(host), "steps": steps}
         groups[key]["hosts"].append(hide(name))
-    return {
-        "format_version": FORMAT_VERSION,
-        "complete": plan.is_complete,
-        **({"destroy": True} if plan.destroys else {}),
-        "has_work": plan.has_work,
-        "totals": {
-            name: sum(group["totals"][name] * len(group["hosts"]) for group in groups.values()) for name in TOTALS
-        },
-        "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
-        **({"unreached": hide(list(plan.unreached))} if unreached else {}),
-        "orphans": orphans_document(plan.orphans, hide, diff_text),
-        "groups": list(groups.values()),
-    }
+    return list(groups.values())
 
 
 def _is_idle(step: Step) -> bool:
@@ -80,16 +96,21 @@ def _is_idle(step: Step) -> bool:
 
 
 def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool) -> dict[str, Any]:
+    """Return the entry of `step`."""
+    describe = partial(_resource, hide=None if step.private else hide, has_ledger=has_ledger)
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
     may_remove = [
-        _resource(resource, None if step.private else hide, has_ledger=has_ledger)
+        describe(resource)
         for call in step.probes
         for resource in call.resources
         if resource.id.kind == "path" and resource.change is Change.REMOVE
     ]
-    preview = [_resource(each, None if step.private else hide, has_ledger=has_ledger) for each in step.preview]
+    preview = list(map(describe, step.preview))
+    condition = {}
+    if step.condition:
+        condition = {"condition": HIDDEN if step.private else hide(step.condition)}
     return {
         "address": hide(step.address + step.key),
         "task": hide(step.title or step.name),
@@ -100,17 +121,13 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool
         "verdict": step.verdict.value,
         "settled": step.settled,
         "reason": HIDDEN if step.private and step.reason else hide(step.reason),
-        **({"condition": HIDDEN if step.private else hide(step.condition)} if step.condition else {}),
+        **condition,
         "decided_by": hide(step.decided_by),
         "harmless": step.harmless,
         "handler": step.handler,
         "open_ended": step.open_ended,
-        "resources": [
-            _resource(resource, None if step.private else hide, has_ledger=has_ledger) for resource in resources
-        ],
-        **({"may_remove": may_remove} if may_remove else {}),
-        **({"preview": preview} if preview else {}),
-        **({"uncompared": True} if _has_uncompared_files(step) else {}),
+        "resources": list(map(describe, resources)),
+        **_if_set(may_remove=may_remove, preview=preview, uncompared=_has_uncompared_files(step)),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": diff,
@@ -120,22 +137,21 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool
 def _has_uncompared_files(step: Step) -> bool:
     """Whether `step` may write files whose state the plan has not recorded, as it does for most undecided steps."""
     traits = traits_of(step.action)
-    is_open = step.verdict is Verdict.UNDECIDED and not (step.harmless or step.probes or step.calls)
-    return is_open and (traits.whole_file or traits.edits_file)
+    is_unexamined = step.verdict is Verdict.UNDECIDED and not (step.harmless or step.probes or step.calls)
+    return is_unexamined and (traits.whole_file or traits.edits_file)
 
 
 def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the keys that say what `step` does if the host stays as it is now. Empty ones are left out."""
     is_certain = step.settled and not step.harmless
-    keys = {
-        "expected": step.expected and not is_certain and step.expected.value,
-        "assumed": step.assumed,
-        "quiet": step.is_quiet,
-        "follows": step.follows and hide(step.follows),
-        "removes": step.removes,
-        "declaration": step.declaration and hide(step.declaration),
-    }
-    return {name: value for name, value in keys.items() if value}
+    return _if_set(
+        expected=step.expected.value if step.expected and not is_certain else None,
+        assumed=step.assumed,
+        quiet=step.is_quiet,
+        follows=step.follows and hide(step.follows),
+        removes=step.removes,
+        declaration=step.declaration and hide(step.declaration),
+    )
 
 
 def _diff_texts(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[int, str]:
@@ -153,11 +169,13 @@ def former_secrets(plan: Plan, mask: Callable[[str], str]) -> FormerSecrets:
     """Return what neither the diffs of `plan` nor those of its apply may show."""
     steps = {id(step): step for host in plan.hosts.values() for step in host.steps}.values()
     # A task with `no_log` has no diff, so nothing tells which lines of its file are the secret ones.
-    private = {path for step in steps if step.private for path in _files_of(step)}
+    private_files = {path for step in steps if step.private for path in _files_of(step)}
     former = FormerSecrets()
-    for step in (step for step in steps if step.diffs):
+    for step in steps:
+        if not step.diffs:
+            continue
         former.learn(step.diffs, mask)
-        if not private.isdisjoint(_files_of(step)):
+        if not private_files.isdisjoint(_files_of(step)):
             former.hide_context(step.diffs, mask)
     return former
 
@@ -168,7 +186,7 @@ def _files_of(step: Step) -> set[str]:
 
 def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:
     """Return the diffs of `step`, without those that repeat the attributes of its resources."""
-    if not step.preview and all(each.change is Change.READ for each in step.resources):
+    if not step.preview and all(resource.change is Change.READ for resource in step.resources):
         return list(step.diffs)
     return [diff for diff in step.diffs if not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)]
 
@@ -193,15 +211,21 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
         "implied": resource.implied,
         "attributes": [],
     }
-    loses_content = has_ledger and resource.kept.get("content") is False
+    loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
     if resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
     if hide is None:
         return entry
+    attributes = _changing_attributes(resource, hide) if resource.changes else []
+    return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
+
+
+def _changing_attributes(resource: Resource, hide: Callable[[Any], Any]) -> list[dict[str, Any]]:
+    """Describe the attributes that change or may. A *moving* one has the newest value, as with `state: latest`."""
     before, after = resource.before or {}, resource.after or {}
     unknown, moving = set(resource.unknown), set(resource.moving)
     names = [name for name in after if before.get(name) != after[name] or name in moving]
-    attributes = [
+    return [
         {
             "name": hide(name),
             "before": None if name in DIGESTS else hide(before.get(name)),  # short secrets can be guessed from digests
@@ -209,18 +233,18 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
             "unknown": name in unknown,
             "moving": name in moving,
         }
-        for name in (dict.fromkeys((*names, *resource.unknown)) if resource.changes else ())
+        for name in dict.fromkeys((*names, *resource.unknown))
         if name != FILE_CONTENT
     ]
-    return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
 def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
     """Describe what goes when `path` is removed or overwritten. `pyplay undo` restores a link, and saved content."""
     kind = (path.before or {}).get("type")
     is_saved = kind == "link" or (kind == "file" and bool(path.kept.get("content")))
-    contents = path.contents and {name: path.contents[name] for name in (*COUNTS, "complete") if name in path.contents}
-    return {"type": kind, "undoable": has_ledger and is_saved, "contents": contents or None}
+    contents = path.contents or {}  # of a directory
+    counts = {name: contents[name] for name in (*COUNTS, "complete") if name in contents}
+    return {"type": kind, "undoable": has_ledger and is_saved, "contents": counts or None}
 
 
 def _subject(arguments: ModuleOptions) -> str:
@@ -235,14 +259,17 @@ def _subject(arguments: ModuleOptions) -> str:
 
 
 def _totals(host: HostPlan) -> dict[str, int]:
+    """Count what an apply would do on `host`. It skips a host that could not be planned."""
+    if host.status is not HostStatus.PLANNED:
+        return dict.fromkeys(TOTALS, 0)
     counts: Counter[str] = Counter()
-    for step in host.steps if host.status is HostStatus.PLANNED else ():
+    for step in host.steps:
         if step.replacement is not None:
-            removals = [item for item in step.replacement.removals if item.changes]
             counts["actions"] += step.replacement.actions
-            counts["remove"] += len(removals) if step.replacement.change is Change.UPDATE else 0
+            if step.replacement.change is Change.UPDATE:  # otherwise its removals are part of a "replace"
+                counts["remove"] += sum(removal.changes for removal in step.replacement.removals)
         if step.verdict in (Verdict.NONE, Verdict.CHANGE):
-            changes = [step.change_of(item) for item in step.resources if item.change is not Change.READ]
+            changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
             counts.update(_total(change, settled=step.settled) for change in changes or [Change.NONE])
         elif step.is_work:
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
 
-_SIGNS = {
+_SIGNS = {  # by kind of drift: the sign, its colour, and the text after the resource's name
     "changed": ("~", "changed", ""),
     "gone": ("-", "diff-", " is gone"),
     "appeared": ("+", "diff+", " has reappeared"),
@@ -29,9 +29,9 @@ _SIGNS = {
 
 def write_drift(document: JsonObject, output: Output) -> None:
     """Write a block for each set of hosts with the same drift, then the totals."""
-    blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}
-    for host, part in document["hosts"].items():
-        blocks.setdefault(tuple(_host_lines(host, part, output)), []).append(host)
+    blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}  # the hosts, by their lines
+    for host, report in document["hosts"].items():
+        blocks.setdefault(tuple(_host_lines(host, report, output)), []).append(host)
     for lines, hosts in blocks.items():
         if not lines:
             continue
@@ -43,10 +43,11 @@ def write_drift(document: JsonObject, output: Output) -> None:
     output.line(_summary(document))
 
 
-def _host_lines(host: str, part: JsonObject, output: Output) -> Iterator[tuple[str, str]]:
-    if part["status"] != "probed":
-        yield f"    x {part['status']}: {part['reason']}", "error"
-    for resource in part["drifted"]:
+def _host_lines(host: str, report: JsonObject, output: Output) -> Iterator[tuple[str, str]]:
+    """Yield the text and colour of each line about `host`."""
+    if report["status"] != "probed":
+        yield f"    x {report['status']}: {report['reason']}", "error"
+    for resource in report["drifted"]:
         sign, colour, suffix = _SIGNS[resource["drift"]]
         others = [f"for {host_names(output, resource['for_hosts'])}"] if resource["for_hosts"] else []
         yield f"    {sign} {_resource_name(host, resource)}{suffix}  [{', '.join(resource['tasks'] + others)}]", colour
@@ -54,9 +55,10 @@ def _host_lines(host: str, part: JsonObject, output: Output) -> Iterator[tuple[s
             yield f"        {resource['reason']}", ""
         for attribute in resource["attributes"]:
             applied, found = attribute["applied"], attribute["found"]
+            # Values that are hidden, such as a file's content, look equal here.
             change = "differs" if applied == found else f"{format_value(applied)} -> {format_value(found)}"
             yield f"        {attribute['name']}: {change}", ""
-    for resource in part["not_probed"]:
+    for resource in report["not_probed"]:
         yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
 
 
@@ -65,13 +67,21 @@ def _resource_name(host: str, resource: JsonObject) -> str:
 
 
 def _summary(document: JsonObject) -> str:
-    totals, parts = document["totals"], document["hosts"].values()
-    statuses = Counter(part["status"] for part in parts)
-    probed = pluralize(statuses.pop("probed", 0), "host")
+    """Return the last line, which starts like `Drift on 1 of 3 hosts`."""
+    totals, reports = document["totals"], document["hosts"].values()
+    statuses = Counter(report["status"] for report in reports)
+    probed_hosts = pluralize(statuses.pop("probed", 0), "host")
+    if totals["drifted"]:
+        drifted_count = sum(bool(report["drifted"]) for report in reports)
+        verdict = f"Drift on {drifted_count} of {probed_hosts}"
+    elif document["complete"]:
+        verdict = f"No drift on {probed_hosts}"
+    else:
+        verdict = f"The check is incomplete. Looked at {probed_hosts}"
     counts = ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count)
-    others = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items())
-    without_drift = "No drift on" if document["complete"] else "The check is incomplete. Looked at"
-    start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else without_drift
-    summary = f"{start} {probed}: {counts or 'nothing found'}.{others and f' Not compared: {others}.'}"
-    is_accepted = totals["drifted"] and document["accepted"]
-    return summary + (" Accepted: the ledger now records the current state." if is_accepted else "")
+    summary = f"{verdict}: {counts or 'nothing found'}."
+    if other_hosts := ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items()):
+        summary += f" Not compared: {other_hosts}."
+    if totals["drifted"] and document["accepted"]:
+        summary += " Accepted: the ledger now records the current state."
+    return summary

@@ -13,7 +13,7 @@ import posixpath
 import re
 from collections import defaultdict
 from itertools import groupby
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.source.shapes import JsonObject
 
@@ -25,33 +25,47 @@ _FILE_HEADER = re.compile(r"^(?=--- before.*\n\+\+\+ after)", re.MULTILINE)
 _NEW_FILE = re.compile(r"--- before\n")
 
 
+class _SplitStep(NamedTuple):
+    """A step (one task or loop item), taken apart by resource."""
+
+    step: JsonObject
+    resources: list[tuple[str, JsonObject]]  # each after its `_similarity_key`
+    diffs: Mapping[str, Sequence[str]]  # by the id of the resource
+
+
 def folded(steps: Sequence[JsonObject]) -> Iterator[JsonObject]:
     """Yield `steps`, with one resource or step in place of each large set of similar ones."""
-    for _, of_task in groupby(steps, lambda step: (step["place"], step["task"], step["scope"])):
-        run = list(of_task)
-        diffs = list(map(_diffs_by_resource, run))
-        keys = [[_key(step, each, own) for each in step["resources"]] for step, own in zip(run, diffs, strict=True)]
+    for _, steps_of_task in groupby(steps, lambda step: (step["place"], step["task"], step["scope"])):
+        split_steps = list(map(_split, steps_of_task))
         similar: defaultdict[str, list[JsonObject]] = defaultdict(list)
-        for step, own_keys in zip(run, keys, strict=True):
-            for key, resource in zip(own_keys, step["resources"], strict=True):
+        for split in split_steps:
+            for key, resource in split.resources:
                 similar[key].append(resource)
-        large = {key: each for key, each in similar.items() if key and len(each) > MAX_UNFOLDED}
-        yield from _without_repeated_errors(
-            [step for args in zip(run, keys, diffs, strict=True) if (step := _fold(*args, large))]
-        )
+        large_sets = {key: resources for key, resources in similar.items() if key and len(resources) > MAX_UNFOLDED}
+        remaining = [step for split in split_steps if (step := _fold(split, large_sets))]
+        yield from _without_repeated_errors(remaining)
+
+
+def _split(step: JsonObject) -> _SplitStep:
+    diffs = _diffs_by_resource(step)
+    resources = [(_similarity_key(step, resource, diffs), resource) for resource in step["resources"]]
+    return _SplitStep(step, resources, diffs)
 
 
 def _diffs_by_resource(step: JsonObject) -> dict[str, list[str]]:
     """Split the diff of `step` by file. The diffs of new files, and of unknown ones, are under the key ""."""
-    ids = [each["id"] for each in step["resources"] if not each["implied"]]
-    known, diffs = set(ids), defaultdict[str, list[str]](list)
+    ids = [resource["id"] for resource in step["resources"] if not resource["implied"]]
+    known_ids = set(ids)
+    diffs: defaultdict[str, list[str]] = defaultdict(list)
     for text in filter(None, _FILE_HEADER.split(step["diff"])):
         name = text.partition("\n")[0].removeprefix("--- before: ")
-        diffs[ids[0] if len(ids) == 1 else name if name in known else ""].append(text)
+        if len(ids) == 1:  # the diff can only be about that one, whatever its header says
+            name = ids[0]
+        diffs[name if name in known_ids else ""].append(text)
     return dict(diffs)
 
 
-def _key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, Sequence[str]]) -> str:
+def _similarity_key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, Sequence[str]]) -> str:
     """Return a text that is equal for similar resources, or "" if `resource` must be listed."""
     change = resource["change"]
     if step["verdict"] not in ("none", "change") or step["replacement"] or change not in ("none", "create", "update"):
@@ -60,38 +74,40 @@ def _key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, Sequence[st
         return ""
     # The first two lines of a diff name the file, so they are not compared.
     bodies = [] if change == "create" else [text.split("\n", 2)[-1] for text in diffs.get(resource["id"], ())]
-    if change == "update" and not bodies and any(each["name"] == "content" for each in resource["attributes"]):
+    changes_content = any(attribute["name"] == "content" for attribute in resource["attributes"])
+    if change == "update" and changes_content and not bodies:  # without a diff, the changes cannot be compared
         return ""
     same = (resource[name] for name in ("kind", "endpoint", "change", "cause", "attributes"))
     return json.dumps([*same, step["settled"], bodies])
 
 
-def _fold(
-    step: JsonObject, keys: Sequence[str], diffs: Mapping[str, Sequence[str]], large: Mapping[str, Sequence[JsonObject]]
-) -> JsonObject | None:
-    """Return `step` without the resources that another one stands for, or None if none is left."""
-    if not any(key in large for key in keys):
-        return step
-    resources, texts = list[JsonObject](), list[str]()
-    has_folded_new = any(
-        key in large and each["change"] == "create" for key, each in zip(keys, step["resources"], strict=True)
-    )
-    for key, resource in zip(keys, step["resources"], strict=True):
-        stands_for_all = key in large and resource is large[key][0]
-        if key not in large:
+def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> JsonObject | None:
+    """Return the step without the resources that another one stands for, or None if none is left.
+
+    The first resource of each of the `large_sets` stands for all. The content of folded new files is not shown.
+    """
+    folded_resources = [resource for key, resource in split.resources if key in large_sets]
+    if not folded_resources:
+        return split.step
+    resources, diffs = list[JsonObject](), list[str]()
+    for key, resource in split.resources:
+        if key not in large_sets:
             resources.append(resource)
-        elif stands_for_all:
-            attributes = [each for each in resource["attributes"] if each["name"] != "content"]
-            resources.append({**resource, "id": _common_name(large[key]), "attributes": attributes})
-        if key not in large or (stands_for_all and resource["change"] != "create"):
-            texts += diffs.get(resource["id"], ())
-    texts += (text for text in diffs.get("", ()) if not (has_folded_new and _NEW_FILE.match(text)))
-    return {**step, "resources": resources, "diff": "".join(texts)} if resources else None
+            diffs += split.diffs.get(resource["id"], ())
+        elif resource is large_sets[key][0]:
+            attributes = [attribute for attribute in resource["attributes"] if attribute["name"] != "content"]
+            resources.append({**resource, "id": _common_name(large_sets[key]), "attributes": attributes})
+            if resource["change"] != "create":
+                diffs += split.diffs.get(resource["id"], ())
+    folds_new_files = any(resource["change"] == "create" for resource in folded_resources)
+    diffs += (text for text in split.diffs.get("", ()) if not (folds_new_files and _NEW_FILE.match(text)))
+    return {**split.step, "resources": resources, "diff": "".join(diffs)} if resources else None
 
 
 def _common_name(resources: Sequence[JsonObject]) -> str:
-    prefix = posixpath.commonprefix([each["id"] for each in resources])
-    return f"{prefix[: prefix.rfind('/') + 1]}… ({len(resources):,} alike; -v lists them)"
+    prefix = posixpath.commonprefix([resource["id"] for resource in resources])
+    directory = prefix[: prefix.rfind("/") + 1]
+    return f"{directory}… ({len(resources):,} alike; -v lists them)"
 
 
 def _without_repeated_errors(steps: Sequence[JsonObject]) -> Iterator[JsonObject]:

@@ -25,7 +25,7 @@ MAX_BYTES = 60_000
 _MAX_BLOCKS = 50
 _MAX_TITLE, _MAX_LINE = 200, 500
 _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted lines
-_DETAIL = " " * 8
+_DETAIL = " " * 8  # the indentation of the lines below an entry
 
 
 def write_plan(document: JsonObject, output: Output) -> None:
@@ -39,6 +39,7 @@ def write_drift(document: JsonObject, output: Output) -> None:
 
 
 def _write(output: Output, write_as_text: Callable[[Output], None], command: str) -> None:
+    """Capture what `write_as_text` writes, and write it as Markdown. `command` shows what does not fit."""
     parts: list[str] = []
     write_as_text(replace(output, out=parts.append, colour=False))
     *lines, summary = "".join(parts).rstrip("\n").split("\n")
@@ -47,16 +48,14 @@ def _write(output: Output, write_as_text: Callable[[Output], None], command: str
     titles = [f"<code>{html.escape(_clipped(title, _MAX_TITLE))}</code>" if title else "Notes" for title, _ in blocks]
     room = MAX_BYTES - _size([summary, *titles]) - _BLOCK_OVERHEAD * (len(blocks) + 2)
     bodies = [body for _, body in blocks]
-    shown = dict[int, list[str]]()
-    for done, number in enumerate(sorted(range(len(bodies)), key=lambda each: _size(bodies[each]))):
-        shown[number] = _shortened(bodies[number], room // (len(bodies) - done))  # what a small block leaves is shared
-        room -= _size(shown[number]) + 2 * len(_fence(shown[number]))
+    shown_bodies = _fitted(bodies, room)
     sections = [f"**{summary}**"]
-    if omitted or any(shown[number] != body for number, body in enumerate(bodies)):
+    if omitted or shown_bodies != bodies:
         missing = f"{plan_text.pluralize(len(omitted), 'more section')} and some lines" if omitted else "Some lines"
         sections.append(f"{missing} are left out to fit a comment. For all of them, run {command}.")
-    for number, title in enumerate(titles):
-        fence, text = _fence(shown[number]), "\n".join(map(_sign_first, shown[number]))
+    for title, body in zip(titles, shown_bodies, strict=True):
+        fence = _fence(body)
+        text = "\n".join(map(_sign_first, body))
         sections.append(f"<details><summary>{title}</summary>\n\n{fence}diff\n{text}\n{fence}\n\n</details>")
     output.out("\n\n".join(sections) + "\n")
 
@@ -69,10 +68,22 @@ def _blocks(lines: Sequence[str]) -> list[tuple[str, list[str]]]:
         if not line:
             current = notes
         elif current is notes and line.endswith(":") and not line.startswith(" "):
-            blocks.append((line.removesuffix(":"), current := []))
+            current = list[str]()
+            blocks.append((line.removesuffix(":"), current))
         else:
             current.append(line)
     return [*blocks, ("", notes)] if notes else blocks
+
+
+def _fitted(bodies: Sequence[list[str]], room: int) -> list[list[str]]:
+    """Return `bodies`, shortened to `room` bytes in all. The larger ones share what the smaller ones do not need."""
+    fitted = list(bodies)
+    smallest_first = sorted(range(len(bodies)), key=lambda number: _size(bodies[number]))
+    for done, number in enumerate(smallest_first):
+        share = room // (len(bodies) - done)
+        fitted[number] = _shortened(bodies[number], share)
+        room -= _size(fitted[number]) + 2 * len(_fence(fitted[number]))
+    return fitted
 
 
 def _shortened(lines: Sequence[str], room: int) -> list[str]:
@@ -82,8 +93,9 @@ def _shortened(lines: Sequence[str], room: int) -> list[str]:
     if _size(lines) <= room:
         return lines
     kept = set[int]()
-    for number in sorted(range(len(lines)), key=lambda each: _rank(lines[each])):
-        if (room := room - _size([lines[number]])) < 0:
+    for number in sorted(range(len(lines)), key=lambda number: _rank(lines[number])):
+        room -= _size([lines[number]])
+        if room < 0:
             break
         kept.add(number)
     return [*(lines[number] for number in sorted(kept)), f"    … {len(lines) - len(kept):,} lines are left out"]
@@ -105,7 +117,8 @@ def _sign_first(line: str) -> str:
 
 def _fence(lines: Sequence[str]) -> str:
     """Return a code fence that none of `lines` can close."""
-    return "`" * max(3, *(len(run) + 1 for run in re.findall(r"`+", "\n".join(lines))), 0)
+    longest_run = max(map(len, re.findall(r"`+", "\n".join(lines))), default=0)
+    return "`" * max(3, longest_run + 1)
 
 
 def _clipped(text: str, length: int) -> str:

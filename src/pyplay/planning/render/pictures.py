@@ -10,7 +10,7 @@ their flushes and, with `--plan`, what each task will change and which resources
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.engine.render import flattened
@@ -19,7 +19,7 @@ from pyplay.graph.build import Draft, Item, Orphan, build
 from pyplay.graph.document import Picture
 from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.units import Unit, is_include, rewrite_tasks
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.model.removals import Disposition
 from pyplay.planning.model.steps import HostPlan, Plan
 from pyplay.playbook.addresses import SEPARATOR, stable_address
@@ -43,6 +43,14 @@ if TYPE_CHECKING:
 _CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 
 
+class _Variant(NamedTuple):
+    """The `hosts` of `group`, which have equal variables, that also have the same planned steps."""
+
+    group: HostGroup
+    planned: HostPlan
+    hosts: list[str]
+
+
 def pictures(
     analyses: PlayAnalyses, plan: Plan | None = None, only: str | None = None, *, auditing: PlaybookLoader | None = None
 ) -> list[Picture]:
@@ -56,13 +64,18 @@ def pictures(
     for play in analyses.plays:
         expanded = None if auditing is None else ExpandedPlay(analyses, play, auditing)
         all_pictures += _play_pictures(analyses, play, plan, only, expanded=expanded, links=links)
+    if plan is not None:
+        all_pictures += _orphan_pictures(plan, only)
+    return all_pictures
+
+
+def _orphan_pictures(plan: Plan, only: str | None) -> list[Picture]:
+    """Return one picture for each set of hosts with the same orphans."""
     hosts_by_orphans: defaultdict[Sequence[Orphan], list[str]] = defaultdict(list)
-    for scope, orphans in orphans_of(plan).items() if plan else ():
+    for scope, orphans in orphans_of(plan).items():
         if only in (None, scope):
             hosts_by_orphans[tuple(orphans)].append(scope)
-    return all_pictures + [
-        Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in hosts_by_orphans.items()
-    ]
+    return [Picture("Orphans", hosts, build(Draft((), orphans=orphans))) for orphans, hosts in hosts_by_orphans.items()]
 
 
 def _play_pictures(
@@ -78,44 +91,56 @@ def _play_pictures(
     flushes = _HandlerInserter(analyses.handlers(play))
 
     def with_included(task: Task) -> list[Unit]:
+        """Return `task`. If it is an include that has been loaded, add its tasks and a node for its end."""
         if expanded is None or task not in expanded.included_blocks:
             return [task]
         end = replace(task, name=f"end of {task.label}", address="", depends_on=(), notify=())
         return [task, *rewrite_tasks(analyses.blocks(play, expanded.included_blocks[task]), with_included), end]
 
-    items = _strip_flushes(rewrite_tasks(rewrite_tasks(analyses.blocks(play), with_included), flushes.rewrite))
-    analysis = analyses.analysis(play, items, expanded and expanded.names)
+    units = rewrite_tasks(analyses.blocks(play), with_included)
+    units = _strip_flushes(rewrite_tasks(units, flushes.rewrite))
+    analysis = analyses.analysis(play, units, expanded.names if expanded else None)
     unexpanded = [task for task in analysis.tasks if task in expanded.unexpanded] if expanded else []
     title = str(play.name or ",".join(map(str, flattened(play.hosts))))
     by_graph: dict[Hashable, Picture] = {}
     for group, planned, hosts in _variants(analysis, plan, only):
         dependencies = [*flushes.notifications, *analysis.dependencies(group)]
-        steps = _steps_by_task(analysis.tasks, planned)
-        draft = Draft(items, dependencies, {task: _items_of(task, each) for task, each in steps.items()})
+        steps_by_task = _steps_by_task(analysis.tasks, planned)
+        draft = Draft(units, dependencies, {task: _items_of(task, steps) for task, steps in steps_by_task.items()})
         graph = build(draft)
-        all_links = sorted({*group.links, *(link for host in hosts or [""] for link in links[host])})
-        links.update(dict.fromkeys(hosts or [""], all_links))
-        resources = {task: [found for step in each for found in step.resources] for task, each in steps.items()}
+
+        host_keys = hosts or [""]  # "" stands for hosts that are not known
+        earlier_links = (link for host in host_keys for link in links[host])
+        all_links = sorted({*group.links, *earlier_links})
+        links.update(dict.fromkeys(host_keys, all_links))
+        resources = {task: _resources_of(steps) for task, steps in steps_by_task.items()}
         findings = audit(draft, group, analysis.profiles, resources, all_links) if expanded else []
-        key = tuple(graph.nodes), tuple(each[:3] for each in dependencies), tuple(each[:2] for each in findings)
-        by_graph.setdefault(key, Picture(title, [], graph, findings, unexpanded)).hosts.extend(hosts)
+
+        # Hosts share a picture even if the details, such as the name of a shared file, differ.
+        edges = tuple((dependency.task, dependency.needs, dependency.reason) for dependency in dependencies)
+        conflicts = tuple((finding.first, finding.second) for finding in findings)
+        key = tuple(graph.nodes), edges, conflicts
+        picture = by_graph.setdefault(key, Picture(title, [], graph, findings, unexpanded))
+        picture.hosts.extend(hosts)
     return list(by_graph.values())
 
 
-def _variants(
-    analysis: Analysis, plan: Plan | None, only: str | None
-) -> Iterator[tuple[HostGroup, HostPlan, list[str]]]:
-    """Split the hosts into sets that have equal variables and the same planned steps.
+def _resources_of(steps: Iterable[Step]) -> list[Resource]:
+    return [resource for step in steps for resource in step.resources]
 
-    Yields a tuple (host group, plan of the hosts, host names) for each set.
-    """
+
+def _variants(analysis: Analysis, plan: Plan | None, only: str | None) -> Iterator[_Variant]:
+    """Split the hosts into sets that have equal variables and the same planned steps."""
     for group in analysis.groups():
-        variants: dict[Hashable, tuple[HostGroup, HostPlan, list[str]]] = {}
-        for host in (host for host in group.hosts if only in (None, host)):
+        variants: dict[Hashable, _Variant] = {}
+        for host in group.hosts:
+            if only not in (None, host):
+                continue
             planned = plan.hosts.get(host or "", HostPlan()) if plan else HostPlan()
-            _, _, hosts = variants.setdefault(tuple(map(id, planned.steps)), (group, planned, []))
+            step_ids = tuple(map(id, planned.steps))  # hosts with equal steps share the objects
+            variant = variants.setdefault(step_ids, _Variant(group, planned, []))
             if host:
-                hosts.append(host)
+                variant.hosts.append(host)
         yield from variants.values()
 
 
@@ -128,10 +153,13 @@ class _HandlerInserter:
         self.notifications: list[Dependency] = []
 
     def rewrite(self, task: Task) -> list[Task]:
+        """Return what stands for `task` in the graph. Call this for each task in order."""
         self._notify(task)
         if task.kind is not TaskKind.META or task.args.get(RAW) != "flush_handlers":
             return [task]
-        handlers = [self._handler_node(each) for each in tasks_of([self._handlers.block]) if each in self._notifiers]
+        handlers = [
+            self._handler_node(handler) for handler in tasks_of([self._handlers.block]) if handler in self._notifiers
+        ]
         return handlers if handlers and task.implicit else [task, *handlers]
 
     def _handler_node(self, handler: Task) -> Task:
@@ -143,7 +171,9 @@ class _HandlerInserter:
 
     def _notify(self, task: Task) -> None:
         for name in task.notify:
-            for handler in tasks_of([self._handlers.block]) if is_template(name) else self._handlers.find(name):
+            # A templated name may turn out to be that of any handler.
+            handlers = tasks_of([self._handlers.block]) if is_template(name) else self._handlers.find(name)
+            for handler in handlers:
                 self._notifiers[handler].append((task, name))
 
 
@@ -177,7 +207,8 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
     for removal in plan.orphans.removals:
         if removal.disposition is not Disposition.RELEASE:
-            name, needs = " ".join(removal.key.id), tuple(map(" ".join, removal.entry.needs))
+            name = " ".join(removal.key.id)  # such as `package nginx`
+            needs = tuple(" ".join(need) for need in removal.entry.needs)
             change = removal.disposition if plan.orphans.prunes else "orphan"
             orphans[removal.key.scope].append(Orphan(name, change, needs))
     return orphans

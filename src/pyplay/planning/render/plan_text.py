@@ -3,6 +3,10 @@
 Each entry has a sign, a resource and its task, as in `~ path /etc/motd  [Greet]`, with its details below. A plan is
 only useful if somebody reads it. So hosts with the same entries share a block, and without -v the steps that are
 expected to change nothing are left out or only counted.
+
+A *step* is one task or loop item. It is *settled* if no earlier step can affect its prediction, *undecided* if it
+depends on a value that only the apply will know, and *contingent* if it runs only after a failure. It is *harmless* if
+it is known to change nothing, and *quiet* if that is only expected.
 """
 
 from __future__ import annotations
@@ -46,6 +50,7 @@ _TOTALS = {
     "remove": "to remove", "may_change": "may change", "undecided": "undecided", "rechecked": "to check again",
 }  # fmt: skip
 _CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
+_PARTLY_REACHED = "not reached in later plays"
 _INDENT = " " * 8
 
 
@@ -88,18 +93,21 @@ class PlanText:
 
     def _group_lines(self, group: JsonObject) -> Iterator[str]:
         """Yield the entries of a group of hosts. If they were not planned to the end, show what stopped them."""
-        steps: list[JsonObject] = group["steps"]
+        steps: list[JsonObject] = list(group["steps"])
         # Only the last failure can have stopped the host. It has gone on after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
-        last = failures.pop() if failures and group["status"] != "planned" else None
-        steps = [{**step, "verdict": "tolerated"} if at in failures else step for at, step in enumerate(steps)]
-        if group["status"] == "planned":
+        is_planned = group["status"] == "planned"
+        fatal = failures.pop() if failures and not is_planned else None
+        for position in failures:
+            steps[position] = {**steps[position], "verdict": "tolerated"}
+        if is_planned:
             yield from self._steps_lines(steps)
-            return
-        if last is not None:
-            yield from self._steps_lines([step for step in steps[:last] if step["verdict"] == "change"])
-            yield from self._step_lines(steps[last], set())
-        yield f"      {group['status']}{' because of another host' if last is None else ''}: apply skips it"
+        elif fatal is None:
+            yield f"      {group['status']} because of another host: apply skips it"
+        else:
+            yield from self._steps_lines([step for step in steps[:fatal] if step["verdict"] == "change"])
+            yield from self._step_lines(steps[fatal], set())
+            yield f"      {group['status']}: apply skips it"
 
     def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[str]:
         """Yield the entries of `steps`. Without -v, similar ones are folded, and reasons are repeated less."""
@@ -109,12 +117,12 @@ class PlanText:
             for step in listed:
                 yield from self._step_lines(step, set())
             return
-        for is_contingent, run in groupby(folded(listed), lambda step: step["verdict"] == "contingent"):
+        for is_contingent, adjacent in groupby(folded(listed), lambda step: step["verdict"] == "contingent"):
             if is_contingent:
-                names = ", ".join(dict.fromkeys(step["task"] for step in run))
+                names = ", ".join(dict.fromkeys(step["task"] for step in adjacent))
                 yield self._format_line("contingent", f"if something above fails: {names}")
                 continue
-            for step in run:
+            for step in adjacent:
                 yield from self._step_lines(step, told)
                 if step["rechecked"]:
                     yield _detail_line(f"after it, {_rechecked_text(step['rechecked'])}")
@@ -123,6 +131,7 @@ class PlanText:
             yield self._format_line("none", _rechecked_text(rechecked))
 
     def _is_shown(self, step: JsonObject) -> bool:
+        """Whether `step` gets an entry of its own."""
         if self._output.verbosity or step["replacement"]:
             return True
         if step.get("quiet"):
@@ -132,6 +141,7 @@ class PlanText:
         traits = traits_of(step["module"])
         if step["verdict"] == "action":
             return traits.name != "tempfile"
+        # A task such as `assert` changes nothing, but is listed because it may stop the host.
         return not step["harmless"] or (traits.may_stop and step["verdict"] != "contingent")
 
     def _step_lines(self, step: JsonObject, told: set[str]) -> Iterator[str]:
@@ -145,14 +155,11 @@ class PlanText:
             return
         resources = self._shown_resources(step)
         for resource in resources:
-            change, settled = resource["change"], step["settled"]
-            name = _resource_name(resource)
-            kind = "unsettled" if not settled and change in ("create", "update") else change
-            name += _CAUSES.get(resource["cause"], "") + (", may change" if change == "none" and not settled else "")
-            yield self._format_line(kind, name, task_label)
+            yield self._resource_line(resource, task_label, settled=step["settled"])
             yield from _resource_details(resource, step)
         if not resources:
-            subject += ", may change" if verdict == "none" and not step["settled"] else ""
+            if verdict == "none" and not step["settled"]:
+                subject += ", may change"
             yield self._format_line(verdict, subject, task_label)
             yield from _undecided_lines(step)
         yield from diff_lines(self._output, step["diff"], len(resources))
@@ -161,13 +168,22 @@ class PlanText:
         yield from map(_detail_line, _reason_lines(step, told))
         told.add(step["reason"])
 
+    def _resource_line(self, resource: JsonObject, task_label: str, *, settled: bool) -> str:
+        kind = resource["change"]
+        name = _resource_name(resource) + _CAUSES.get(resource["cause"], "")
+        if not settled and kind == "none":
+            name += ", may change"
+        elif not settled and kind in ("create", "update"):  # an earlier step may create or remove it first
+            kind = "unsettled"
+        return self._format_line(kind, name, task_label)
+
     def _shown_resources(self, step: JsonObject) -> list[JsonObject]:
         if step["verdict"] not in ("none", "change"):
             return []
         resources = previewed_resources(step)
         if self._output.verbosity or step["replacement"]:
             return resources
-        changing = [each for each in resources if each["change"] != "none"]
+        changing = [resource for resource in resources if resource["change"] != "none"]
         return changing or resources
 
     def _replacement_lines(self, replacement: JsonObject) -> Iterator[str]:
@@ -200,7 +216,7 @@ def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[str]:
 
 def _only_remark(step: JsonObject) -> str:
     """If one line can say all about the undecided `step`, return what follows its subject there. Otherwise ""."""
-    would_change = any(each["change"] != "none" for each in step.get("preview", ()))
+    would_change = any(resource["change"] != "none" for resource in step.get("preview", ()))
     has_details = would_change or any(step.get(key) for key in ("may_remove", "diff", "replacement", "open_ended"))
     if step["verdict"] != "undecided" or has_details:
         return ""
@@ -238,7 +254,7 @@ def _undecided_lines(step: JsonObject) -> Iterator[str]:
         yield _detail_line("as the host is now, it is skipped")
     elif step.get("expected") == "runs" and "condition" in step:
         yield _detail_line("as the host is now, it runs")
-    changing = [each for each in step.get("preview", ()) if each["change"] != "none"]
+    changing = [resource for resource in step.get("preview", ()) if resource["change"] != "none"]
     if "preview" in step and not changing:
         yield _detail_line("if it ran now, it would change nothing")
     for resource in changing:
@@ -255,28 +271,35 @@ def summary(document: JsonObject) -> str:
     if document.get("destroy"):
         return f"Destroy: {totals_text(document['orphans']) or 'nothing to do'}."
     totals = shown_totals(document)
-    hosts = dict.fromkeys(("planned", "failed", "unreachable"), 0)
-    for group in document["groups"]:
-        hosts[group["status"]] += len(group["hosts"])
-    planned = pluralize(hosts.pop("planned"), "host")
-    unreached = set(document.get("unreached", ()))
-    in_part = sum(host in unreached for group in document["groups"] for host in group["hosts"])
-    hosts |= {"not reached": len(unreached) - in_part, "not reached in later plays": in_part}
-    left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in hosts.items() if count)
-    end = f" Not planned: {left_out}." if left_out else ""
-    if orphans := totals_text(document["orphans"], is_probed=document["orphans"]["prunes"]):
-        end += f" Orphans: {orphans}" + ("." if document["orphans"]["prunes"] else ", but only with --prune.")
+    host_counts = _host_counts(document)
+    planned = pluralize(host_counts.pop("planned"), "host")
+    left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in host_counts.items() if count)
     if left_out and all(group["status"] != "planned" for group in document["groups"]):
         return f"No plan was made: {left_out}."
-    if not document["has_work"] and not in_part:
-        return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{end}"
+    remarks = f" Not planned: {left_out}." if left_out else ""
+    prunes = document["orphans"]["prunes"]
+    if orphans := totals_text(document["orphans"], is_probed=prunes):
+        remarks += f" Orphans: {orphans}." if prunes else f" Orphans: {orphans}, but only with --prune."
+    if not document["has_work"] and not host_counts[_PARTLY_REACHED]:
+        return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{remarks}"
     changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name])
-    return f"Plan for {planned}: {with_actions(changes, totals['actions'])}.{end}"
+    return f"Plan for {planned}: {with_actions(changes, totals['actions'])}.{remarks}"
+
+
+def _host_counts(document: JsonObject) -> dict[str, int]:
+    """Count the hosts by how their planning has ended, under the words that the summary uses."""
+    counts = dict.fromkeys(("planned", "failed", "unreachable"), 0)
+    for group in document["groups"]:
+        counts[group["status"]] += len(group["hosts"])
+    unreached = set(document.get("unreached", ()))
+    partly_reached = sum(host in unreached for group in document["groups"] for host in group["hosts"])
+    return counts | {"not reached": len(unreached) - partly_reached, _PARTLY_REACHED: partly_reached}
 
 
 def with_actions(changes: str, actions: int) -> str:
     """Return the counted `changes` of a summary, followed by the number of `actions`, which may change anything."""
-    return "; ".join(filter(None, (changes, pluralize(actions, "action") if actions else ""))) or "no changes"
+    actions_text = pluralize(actions, "action") if actions else ""
+    return "; ".join(filter(None, (changes, actions_text))) or "no changes"
 
 
 def pluralize(count: int, noun: str) -> str:
@@ -298,10 +321,11 @@ def _advice_lines(document: JsonObject) -> Iterator[str]:
         yield f"If {which}. Set or extend this under [pyplay] in ansible.cfg."
         yield f"read_only_tasks = {declarations[0]}"
         yield from (f"    {line}" for line in declarations[1:])
-    elif names := dict.fromkeys(
-        f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"]
-    ):
-        tasks = one_line(", ".join(names))  # a task without a name cannot be declared
+        return
+    # A task without a name cannot be declared in that setting.
+    deciding_tasks = [step["decided_by"] for step in steps if step["decided_by"] and not step["harmless"]]
+    if deciding_tasks:
+        tasks = one_line(", ".join(f"'{name}'" for name in dict.fromkeys(deciding_tasks)))
         yield f"For a more complete plan, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
 
 
@@ -315,8 +339,10 @@ def _format_attribute(attribute: JsonObject) -> str:
     if name in ("content", "password") and not attribute["unknown"]:
         return f"{name}: (not shown)"
     before = "" if attribute["before"] is None else f"{format_value(attribute['before'])} -> "
-    after = "(known after apply)" if attribute["unknown"] else format_value(attribute["after"])
-    return f"{name}: {before}{after}{' (the newest now)' if attribute['moving'] and not attribute['unknown'] else ''}"
+    if attribute["unknown"]:
+        return f"{name}: {before}(known after apply)"
+    remark = " (the newest now)" if attribute["moving"] else ""  # as with `state: latest`
+    return f"{name}: {before}{format_value(attribute['after'])}{remark}"
 
 
 def format_value(value: object) -> str:

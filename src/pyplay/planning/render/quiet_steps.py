@@ -5,6 +5,10 @@ once how many follow it. The input and the output are steps of the plan's docume
 
 Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
 entries with "may change" would bury the real changes. The text has one line under the command instead.
+
+A *step* is one task or loop item. It is *settled* if no earlier task can affect it, *undecided* if it depends on a
+value that only the apply will know, and *contingent* if it runs only after a failure. Its *preview* is what it would
+change if it ran now.
 """
 
 from __future__ import annotations
@@ -27,7 +31,7 @@ def counted_at_causes(
     """
     listed: list[JsonObject] = []
     causes: dict[str, int | None] = {}  # by task, the position in `listed` of the entry that stands for it
-    counts: Counter[int | None] = Counter()
+    counts: Counter[int | None] = Counter()  # by position in `listed`, or None for no listed step
     for step in steps:
         if is_listed(step):
             if causes.get(step["task"]) is None and step["verdict"] != "contingent":
@@ -37,7 +41,8 @@ def counted_at_causes(
             cause = causes.get(step.get("follows", ""))
             causes.setdefault(step["task"], cause)  # what follows from a quiet step follows from its cause
             counts[cause] += _totals_of(step).total()
-    return [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)], counts[None]
+    counted: list[JsonObject] = [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)]
+    return counted, counts[None]
 
 
 def is_expected_handler(step: JsonObject) -> bool:
@@ -50,7 +55,10 @@ def shown_totals(document: JsonObject) -> Counter[str]:
     """Return the totals of `document` as its text shows the steps. The quiet ones count as `rechecked`."""
     totals = Counter[str](document["totals"])
     for group in document["groups"]:
-        for step in group["steps"] if group["status"] == "planned" else ():
+        if group["status"] != "planned":
+            continue
+        for step in group["steps"]:
+            # Move the step from the totals that the document counts it in to those that the text does.
             difference = _shown_totals_of(step)
             difference.subtract(_totals_of(step))
             totals.update({name: count * len(group["hosts"]) for name, count in difference.items()})
@@ -59,8 +67,8 @@ def shown_totals(document: JsonObject) -> Counter[str]:
 
 def previewed_resources(step: JsonObject) -> list[JsonObject]:
     """Return the resources of `step` as in its preview, which has the content that they only call unknown."""
-    previews = {each["id"]: each for each in step.get("preview", ())}
-    return [{**previews.get(each["id"], each), "cause": each["cause"]} for each in step["resources"]]
+    previews = {resource["id"]: resource for resource in step.get("preview", ())}
+    return [{**previews.get(resource["id"], resource), "cause": resource["cause"]} for resource in step["resources"]]
 
 
 def _shown_totals_of(step: JsonObject) -> Counter[str]:
@@ -81,7 +89,9 @@ def _totals_of(step: JsonObject) -> Counter[str]:
     """Return what a `step` that is not settled adds to the totals of the document."""
     if step["harmless"] or step["settled"] or step["verdict"] == "read":
         return Counter()
-    if step["verdict"] in ("undecided", "action"):
-        return Counter(["undecided" if step["verdict"] == "undecided" else "actions"])
-    changes = [each["change"] for each in step["resources"]] or ["none"]
+    if step["verdict"] == "undecided":
+        return Counter(undecided=1)
+    if step["verdict"] == "action":
+        return Counter(actions=1)
+    changes = [resource["change"] for resource in step["resources"]] or ["none"]
     return Counter("may_change" if change == "none" else "unsettled" for change in changes)

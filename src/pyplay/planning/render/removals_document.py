@@ -2,6 +2,9 @@
 
 A removal comes from the ledger, and its task may be deleted. The run may thus never have read its secrets, and cannot
 mask them by value. So whatever the ledger marks as secret is left out, too.
+
+A removal's *disposition* says whether the resource is removed, restored, forgotten or kept. Its *claim* is the ledger's
+record of the task that managed the resource.
 """
 
 from __future__ import annotations
@@ -16,7 +19,7 @@ from pyplay.planning.model.removals import Disposition, Orphans, Removal
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-_SHOWN = tuple(each for each in Disposition if each is not Disposition.RELEASE)
+_SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
 _NO_DIFF = "(no diff: the text may hold a secret)"
 _OTHER_KEY = (
@@ -44,13 +47,17 @@ def orphans_document(
         by_scope[removal.key.scope].append(entry)
     groups: dict[str, dict[str, Any]] = {}
     for scope, entries in by_scope.items():
-        groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})["hosts"].append(hide(scope))
+        group = groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})
+        group["hosts"].append(hide(scope))
+    notes = list(orphans.notes)
+    if any(removal.sealed for removal in shown):
+        notes += _OTHER_KEY
     counts = Counter(removal.disposition for removal in shown)
     return {
         "prunes": orphans.prunes,
-        "totals": {each.value: counts[each] for each in _SHOWN},
+        "totals": {disposition.value: counts[disposition] for disposition in _SHOWN},
         "groups": list(groups.values()),
-        "notes": hide([*orphans.notes, *(_OTHER_KEY if any(removal.sealed for removal in shown) else ())]),
+        "notes": hide(notes),
     }
 
 
@@ -65,44 +72,47 @@ def _is_shown(removal: Removal) -> bool:
 def shown_reason(removal: Removal, reason: str) -> str:
     """Return `reason` for display, or a placeholder if it may quote the secret name of the resource."""
     may_quote_host = ":" in reason or removal.disposition is Disposition.FAIL
-    return (
-        "(hidden: it may contain a secret)"
-        if may_quote_host and (removal.entry.is_hidden or removal.claim.secret)
-        else reason
-    )
+    if may_quote_host and (removal.entry.is_hidden or removal.claim.secret):
+        return "(hidden: it may contain a secret)"
+    return reason
 
 
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry, claim = removal.entry, removal.claim
-    now, former = entry.attributes or {}, (removal.former or {}) if removal.disposition is Disposition.RESTORE else {}
-    secret = {"content", "password", *entry.secret}
-    attributes = [
-        {
-            "name": name,
-            "before": None if name in secret else hide(now.get(name)),
-            "after": None if name in secret else hide(value),
-        }
-        for name, value in former.items()
-        if now.get(name) != value and not isinstance(value, Unreadable)
-    ]
-    notified = list(dict.fromkeys(name for _, _, name in removal.handlers))
-    return {
+    is_restored = removal.disposition is Disposition.RESTORE
+    document: dict[str, Any] = {
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
         "fate": removal.disposition.value,
         "reason": hide(shown_reason(removal, removal.reason)),
         "task": _HIDDEN if claim.secret else hide(claim.title or claim.name),
         "implied": removal.is_implied,
-        "attributes": attributes,
+        "attributes": _restored_attributes(removal, hide) if is_restored else [],
         "before_destroy": [hide(action["name"]) for action in removal.before],
         "after_destroy": [hide(action["name"]) for action in removal.after],
-        **(
-            {"evidence": _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)}
-            if removal.evidence
-            else {}
-        ),
-        **({"command": hide(removal.command)} if removal.command else {}),
-        **({"handlers": hide(notified)} if notified else {}),
-        **({"handlers_not_run": hide(list(removal.unnotified))} if removal.unnotified else {}),
     }
+    if removal.evidence:  # for a resource that stays, it may quote the name of the task
+        document["evidence"] = _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)
+    if removal.command:
+        document["command"] = hide(removal.command)
+    if notified := list(dict.fromkeys(name for _host, _play, name in removal.handlers)):
+        document["handlers"] = hide(notified)
+    if removal.unnotified:
+        document["handlers_not_run"] = hide(list(removal.unnotified))
+    return document
+
+
+def _restored_attributes(removal: Removal, hide: Callable[[Any], Any]) -> list[dict[str, Any]]:
+    """Describe the attributes that get their former values back. Secret ones appear only by name."""
+    current, former = removal.entry.attributes or {}, removal.former or {}
+    secret = {"content", "password", *removal.entry.secret}
+    return [
+        {
+            "name": name,
+            "before": None if name in secret else hide(current.get(name)),
+            "after": None if name in secret else hide(value),
+        }
+        for name, value in former.items()
+        if current.get(name) != value and not isinstance(value, Unreadable)
+    ]

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.report.shown import one_line, printable
 
@@ -21,22 +21,33 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
 
-_DISPOSITIONS = {  # each with its sign, its colour, the text after the resource's name, and its label in the totals
-    "remove": ("-", "diff-", "", "to remove"),
-    "restore": ("~", "changed", ", restored", "to restore"),
-    "forget": (".", "skip", ", left in place and forgotten", "to forget"),
-    "keep": ("=", "", ", kept", "to keep"),
-    "fail": ("x", "error", ", fails", "failed"),
+
+class _Style(NamedTuple):
+    """How a disposition is shown. `suffix` follows the resource's name, and `label` the number in the totals."""
+
+    sign: str
+    colour: str
+    suffix: str
+    label: str
+
+
+_STYLES = {  # by disposition, which the document calls `fate`
+    "remove": _Style("-", "diff-", "", "to remove"),
+    "restore": _Style("~", "changed", ", restored", "to restore"),
+    "forget": _Style(".", "skip", ", left in place and forgotten", "to forget"),
+    "keep": _Style("=", "", ", kept", "to keep"),
+    "fail": _Style("x", "error", ", fails", "failed"),
 }
-_UNPROBED_DISPOSITIONS = _DISPOSITIONS | {  # only the host knows whether a removal is safe
-    "remove": ("-", "diff-", ", may be removed", "may be removed"),
-    "restore": ("~", "changed", ", may be restored", "may be restored"),
+_UNPROBED_STYLES = _STYLES | {  # only the host knows whether a removal is safe
+    "remove": _Style("-", "diff-", ", may be removed", "may be removed"),
+    "restore": _Style("~", "changed", ", may be restored", "may be restored"),
 }
 _UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
 _HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
     ("handlers", "!", "changed", "runs after the removals"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
+_INDENT = " " * 8
 _MAX_NAMED_HOSTS = 6
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
@@ -65,53 +76,60 @@ def host_names(output: Output, hosts: Sequence[str]) -> str:
 
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
-    dispositions = _DISPOSITIONS if is_probed else _UNPROBED_DISPOSITIONS
-    labels = {name: label for name, (_, _, _, label) in dispositions.items()}
-    return ", ".join(f"{count} {labels[name]}" for name, count in document["totals"].items() if count)
+    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    return ", ".join(f"{count} {styles[name].label}" for name, count in document["totals"].items() if count)
 
 
 def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[str]:
     """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
-    implied_counts: Counter[str] = Counter()
+    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    implied_counts: Counter[str] = Counter()  # by task
     for removal in removals:
-        sign, colour, suffix, _ = (_DISPOSITIONS if is_probed else _UNPROBED_DISPOSITIONS)[removal["fate"]]
         yield from _action_lines(output, removal, "before_destroy")
         if removal["implied"] and (removal["kind"], removal["fate"]) == ("path", "remove") and not output.verbosity:
             implied_counts[removal["task"]] += 1
             if implied_counts[removal["task"]] > _MAX_IMPLIED_PATHS and not removal["after_destroy"]:
                 continue
-        subject = output.painted(one_line(f"{sign:>5} {removal['kind']} {removal['id']}{suffix}"), colour)
-        yield f"{subject}  [{'came with: ' if removal['implied'] else ''}{one_line(removal['task'])}]"
-        attributes = (each for each in removal["attributes"] if each["name"] != "content" or not removal.get("diff"))
-        details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
-        yield from (" " * 8 + one_line(detail) for detail in details if detail)
-        if "command" in removal:
-            yield " " * 8 + one_line(f"remove it with: {removal['command']}")
-        yield from diff_lines(output, removal.get("diff", ""))
+        yield from _entry_lines(output, removal, styles[removal["fate"]])
         yield from _action_lines(output, removal, "after_destroy")
     for task, count in implied_counts.items():
         if count > _MAX_IMPLIED_PATHS:
             yield one_line(f"    - {count - _MAX_IMPLIED_PATHS} more paths; -v lists them  [came with: {task}]")
     for key, sign, colour, note in _HANDLERS:
         for name in dict.fromkeys(name for removal in removals for name in removal.get(key, ())):
-            yield f"{output.painted(one_line(f'{sign:>5} handler: {name}'), colour)}  [{note}]"
+            subject = output.painted(one_line(f"{sign:>5} handler: {name}"), colour)
+            yield f"{subject}  [{note}]"
+
+
+def _entry_lines(output: Output, removal: JsonObject, style: _Style) -> Iterator[str]:
+    """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
+    subject = one_line(f"{style.sign:>5} {removal['kind']} {removal['id']}{style.suffix}")
+    task = ("came with: " if removal["implied"] else "") + one_line(removal["task"])
+    yield f"{output.painted(subject, style.colour)}  [{task}]"
+    diff = removal.get("diff", "")
+    attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
+    details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
+    yield from (_INDENT + one_line(detail) for detail in details if detail)
+    if "command" in removal:
+        yield _INDENT + one_line(f"remove it with: {removal['command']}")
+    yield from diff_lines(output, diff)
 
 
 def diff_lines(output: Output, text: str, resources: int = 1) -> Iterator[str]:
     """Yield the lines of a unified diff, indented to stand below the lines of so many `resources`."""
     lines = text.rstrip("\n").split("\n") if text.strip() else []
-    if (
-        resources <= 1
-        and sum(line.startswith("--- before") for line in lines) == 1
-        and lines[0].startswith("--- before")
-    ):
+    file_count = sum(line.startswith("--- before") for line in lines)
+    if resources <= 1 and file_count == 1 and lines[0].startswith("--- before"):
         lines = lines[2:]  # drop the diff's header: the resource's line already names the file
     for line in lines:
-        yield " " * 8 + output.painted(printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else "")
+        colour = f"diff{line[0]}" if line.startswith(("+", "-", "@")) else ""
+        yield _INDENT + output.painted(printable(line), colour)
 
 
 def _action_lines(output: Output, removal: JsonObject, event: str) -> Iterator[str]:
-    return (f"{output.painted(one_line(f'    ! {name}'), 'changed')}  [{event}]" for name in removal[event])
+    for name in removal[event]:
+        subject = output.painted(one_line(f"    ! {name}"), "changed")
+        yield f"{subject}  [{event}]"
 
 
 def _format_attribute(attribute: JsonObject) -> str:

@@ -20,7 +20,7 @@ def without_unknown_deletions(diff: Mapping[str, Any]) -> Mapping[str, Any]:
     before, after = diff.get("before"), diff.get("after")
     if not (before and isinstance(before, str) and isinstance(after, str) and AFTER_APPLY in after):
         return diff
-    if _may_become(after, before):
+    if _may_become(after, before):  # the file may stay exactly as it is, so the diff is empty
         return {**diff, "before": after}
     old, new = before.splitlines(keepends=True), after.splitlines(keepends=True)
     shown: list[str] = []
@@ -37,8 +37,10 @@ def _old_lines_to_show(old: list[str], new: list[str]) -> list[str]:
     # Known lines before the placeholder replace the old ones that begin alike, as `port=81` does `port=80`.
     known = new[: new.index(unknown[0])]
     replaced = [line for line, successor in zip(old, known, strict=False) if line.strip()[:3] == successor.strip()[:3]]
-    text = "".join(old)
-    return [*replaced, *(line for line in unknown if line.partition(AFTER_APPLY)[0] in text)]
+    # A line with a placeholder is no known change if the text before the placeholder is already there.
+    old_text = "".join(old)
+    unchanged = [line for line in unknown if line.partition(AFTER_APPLY)[0] in old_text]
+    return [*replaced, *unchanged]
 
 
 def _may_become(template: str, text: str) -> bool:
