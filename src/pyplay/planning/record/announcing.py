@@ -9,6 +9,7 @@ will change.
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
@@ -34,20 +35,26 @@ async def probe(context: TaskContext, call: RemoteCall) -> Finding | None:
     """
     if not call.remote.declares_resources(call.name):
         return None
+    # Look-ahead starts a task before the previous one has ended, but the probe must see what that one has done.
     refuse_ahead()
-    # Bypass the task's gate (see `task.gate`). Otherwise, look-ahead would mistake the probe for the real call, and
-    # would send later tasks before the real call.
+    # Bypass the task's gate, through which look-ahead sees its calls. It would mistake the probe for the real call,
+    # and would send later tasks before the real call.
     remote = context.remote(replace(call.remote.request, gate=NO_GATE, check_mode=True, diff=False, background=None))
     finding = await examine(remote, call.name, call.args, Terms(identify=True), blobs=call.options.get("blobs"))
     return finding if any(resource.changes for resource in finding.resources) else None
 
 
 def announce(ledger_view: LedgerView, host: str, step: Step) -> Awaitable[None]:
-    """Write the intents of `step`, unless its machine may be an impostor. Raises LedgerError."""
+    """Write the intents of `step`, a task's predicted changes, unless its machine may be an impostor.
+
+    Raises LedgerError.
+    """
     ledger, machine = ledger_view.ledger, step.scope or host
-    # After a crash, the controller may never have heard of this machine.
-    for seen in ledger_view.unreported.get(machine, ()):
-        update(ledger, lambda seen=seen: recording_batch(ledger, {machine: seen}, replaces=False))
+    # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
+    for identity in ledger_view.unreported.get(machine, ()):
+        update(ledger, partial(recording_batch, ledger, {machine: identity}, replaces=False))
     reports = ledger_view.reports_of(host, step)
-    ledger_view.intent_scopes.setdefault((host, step.address), set()).update(report.key.scope for report in reports)
+    # The task's result will tell the controller on which machines and services it has intents to close.
+    intent_scopes = ledger_view.intent_scopes.setdefault((host, step.address), set())
+    intent_scopes.update(report.key.scope for report in reports)
     return ledger_view.intent_writer.add(reports)

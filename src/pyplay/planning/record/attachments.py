@@ -22,10 +22,14 @@ if TYPE_CHECKING:
 class LedgerNotes(NamedTuple):
     """What the controller must record in the ledger after one task.
 
-    `reports` describe the task's resources, and `machines` holds the name and identity of each machine that answered.
-    `intent_scopes` are the scopes in which the task has written intents. `disconnected` means that the connection was
-    lost during a call, which may therefore never have reached the host. `confirmed` has the key and the claimant
-    of each claim that the task has renewed without a report, because the ledger holds it already.
+    Attributes:
+        reports: What the task has done to each of its resources.
+        machines: The name and identity of each machine that answered.
+        intent_scopes: The machines and services for which the task has written *intents*, which announce a change in
+            case of a crash. The controller deletes them once it has recorded the outcome.
+        disconnected: Whether the connection was lost during a call, which may therefore never have reached the host.
+        confirmed: The resources that the task still wants, but has not reported because the ledger is up to date.
+            Each comes with the task's `Claim.claimant`.
     """
 
     reports: tuple[Report, ...]
@@ -36,7 +40,9 @@ class LedgerNotes(NamedTuple):
 
 
 class TaskReads(NamedTuple):
-    """What one task has read on one host. See `task_reads`.
+    """The variables and files that one task has read on one host. See `task_reads`.
+
+    From these, a prune tells whether a resource was dropped on purpose, or because an input has gone missing.
 
     Attributes:
         deciding: The reads that may be why it leaves a resource out: those of its loop, names and false conditions.

@@ -45,7 +45,10 @@ def machine_behind(connection: ConnectionOptions, target: str) -> str:
 
 
 class Claimant:
-    """One item, as the ledger knows it. `take_route` sets `route`, and the name of the `machine` that it leads to."""
+    """A loop item, or a task without a loop, as the ledger knows it: as the one that *claims* to manage resources.
+
+    `take_route` sets `route`, and the name of the `machine` that it leads to.
+    """
 
     def __init__(self, item: ItemRun) -> None:
         self._item, self.machine = item, ""
@@ -59,17 +62,21 @@ class Claimant:
         item, task = self._item, self._item.task
         if not item.item_vars or item.outcome.private:
             return ""
-        control, label = task.loop_control, item.item_vars[item.item_vars["ansible_loop_var"]]
-        try:
-            label = label if control is None or control.label is None else item.templar().resolve(control.label)
-        except AuthorError:
-            label = None
+        loop_variable = item.item_vars["ansible_loop_var"]
+        label = item.item_vars[loop_variable]
+        if task.loop_control is not None and task.loop_control.label is not None:
+            try:
+                label = item.templar().resolve(task.loop_control.label)
+            except AuthorError:
+                label = None
         return loop_key(label, task.role.path if task.role else item.play.basedir)
 
     def take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
         """Note how the item connects, and as which user."""
         item, scope = self._item, self._item.base.scope
-        if item.outcome.delegate or not isinstance(scope, VariableScope):  # look-ahead wraps the task's scope
+        # `route_of` needs the plain variables of the target. The item's own are another host's under `delegate_to`, and
+        # are wrapped if the item is evaluated ahead of its turn.
+        if item.outcome.delegate or not isinstance(scope, VariableScope):
             scope = item.context.variables.templar(item.target, item.play, item.task).scope
         self.route = route_of(item.task, connection, become, scope)
         self.machine = machine_behind(connection, item.target)

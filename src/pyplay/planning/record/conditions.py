@@ -33,7 +33,8 @@ def evaluate_conditions(
         try:
             false_condition = first_false(templar, (condition,), keyword)
         except UnknownUseError as use:
-            unknown = use.unknown if unknown is None else unknown
+            if unknown is None:
+                unknown = use.unknown
             if undecided is not None:
                 undecided.append(" ".join(str(condition).split()))
         except AuthorError:
@@ -48,7 +49,9 @@ def evaluate_conditions(
 def truth_of(templar: Templar, conditions: Sequence[Any], keyword: str) -> bool | Unknown:
     """Return whether all conditions are true, or an `Unknown`. Raises AuthorError like `evaluate_conditions`."""
     verdict = evaluate_conditions(templar, conditions, keyword)
-    return verdict.derived(defined=True) if isinstance(verdict, Unknown) else verdict is None
+    if isinstance(verdict, Unknown):
+        return verdict.derived(defined=True)  # it will be true or false, but never undefined
+    return verdict is None
 
 
 def any_of(values: Sequence[Any]) -> bool | Unknown:

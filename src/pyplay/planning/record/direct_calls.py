@@ -22,7 +22,7 @@ from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.contract.messages import TaskResult
     from pyplay.engine.iterator import PlayIterator
@@ -65,7 +65,18 @@ def call_hosts(
     if not direct_calls:
         return {}
     direct_project, console = _quiet_project(project)
-    names = {_add_host(direct_project, ledger, name): name for name in direct_calls}
+    names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
+    basedir = project.directories[0] if project.request.playbooks and project.directories else project.directory
+    plays = direct_project.loader.load_text(_dummy_playbook(names), AD_HOC, basedir=basedir)
+    collector = _AnswerCollector(names, on_answer)
+    mode = DirectMode({host: direct_calls[name] for host, name in names.items()})
+    if run_playbooks(direct_project, console, [("", plays)], zygote, mode=mode, observer=collector) == INTERRUPTED:
+        raise KeyboardInterrupt
+    return {name: collector.answers.get(name, DirectCallFailure("the host did not answer")) for name in direct_calls}
+
+
+def _dummy_playbook(hosts: Iterable[str]) -> str:
+    """Return the text of a playbook with one task for `hosts`. Its keywords override the user's settings."""
     task: dict[str, Any] = {
         "name": "Check or remove resources",
         "ansible.builtin.ping": {},
@@ -74,19 +85,13 @@ def call_hosts(
         "debugger": "never",
     }
     play = {
-        "hosts": [_GROUP, *(name for name in names if name in LOCALHOST_NAMES)],
+        "hosts": [_GROUP, *(name for name in hosts if name in LOCALHOST_NAMES)],  # an implicit localhost has no group
         "gather_facts": False,
         "strategy": "linear",
         "any_errors_fatal": False,
         "tasks": [task],
     }
-    basedir = project.directories[0] if project.request.playbooks and project.directories else project.directory
-    plays = direct_project.loader.load_text(json.dumps([play]), AD_HOC, basedir=basedir)
-    collector = _AnswerCollector(names, on_answer)
-    mode = DirectMode({host: direct_calls[name] for host, name in names.items()})
-    if run_playbooks(direct_project, console, [("", plays)], zygote, mode=mode, observer=collector) == INTERRUPTED:
-        raise KeyboardInterrupt
-    return {name: collector.answers.get(name, DirectCallFailure("the host did not answer")) for name in direct_calls}
+    return json.dumps([play])
 
 
 def _quiet_project(project: Project) -> tuple[Project, Console]:
@@ -105,7 +110,8 @@ def _add_host(project: Project, ledger: Ledger, name: str) -> str:
     """Put a host into the group that is called, and return its name in the inventory."""
     if (host := project.inventory.get_host(name)) is None:
         recorded: JsonObject = ledger.document(MACHINE, name).body or {}
-        host = project.inventory.add_host(name, variables=as_options(recorded.get("words", {})))
+        connection_variables = recorded.get("words", {})
+        host = project.inventory.add_host(name, variables=as_options(connection_variables))
     if not host.implicit:
         project.inventory.join(_GROUP, (host.name,))
     return host.name
@@ -119,7 +125,8 @@ class _AnswerCollector(Observer):
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Extract the direct call's answer from the result of the dummy task."""
         del iterator, task
-        name, reason = self._names[result.host], str(result.result.get("msg")).removeprefix("Task failed: ")
+        name = self._names[result.host]
+        reason = str(result.result.get("msg")).removeprefix("Task failed: ")
         self.answers[name] = result.result.get(ANSWER, DirectCallFailure(reason, result.unreachable))
         if self._on_answer is not None:
             self._on_answer(name, self.answers[name])

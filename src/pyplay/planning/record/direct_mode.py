@@ -82,6 +82,8 @@ class DirectMode(RunMode):
 
 
 class _DirectTask(TaskHooks):
+    """The placeholder task on one host. It runs as usual, but `calls` takes the place of its module."""
+
     def __init__(self, run: TaskRun, calls: DirectCall) -> None:
         self._run, self._calls = run, calls
         self._answer: dict[str, Any] = {}  # kept out of the item's result, which must be plain data
@@ -95,7 +97,8 @@ class _DirectTask(TaskHooks):
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
         async def attempts(_proceed: RunAttempts, _count: int) -> Result:
-            return (await item.call_catching_errors(self._make_calls))[0]
+            result, _ = await item.call_catching_errors(self._make_calls)
+            return result
 
         return item.run(ItemParts(around_attempts=(attempts,)))
 
@@ -162,6 +165,7 @@ class DirectAccess:
         """
         if dumps(route) not in self._identified:
             remote = self._remote(self._task, route, None, check_mode=True)
+            # This call reads no resources. Its answer only carries the machine id and host key.
             finding = await examine(remote, *observing_call(()), Terms(identify=True))
             identity = finding.machine or machine_identity_of(remote.peer, {})
             self._identified[dumps(route)] = _Identified(remote.peer, identity)
@@ -184,6 +188,7 @@ class DirectAccess:
     def _remote(
         self, task: Task, route: JsonObject, peer: Peer | None, *, check_mode: bool, target: str = ""
     ) -> TaskRemote:
+        """Return a Remote for `target`, by default the machine. With `peer`, it insists on that peer's host key."""
         play = self._context.plays[self._task.play_id]
         remote_request = RemoteRequest(
             owner=self._host,
@@ -203,18 +208,19 @@ class DirectAccess:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
         remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
         connection, _become = await remote.route()
-        recorded_anchor = action["dialled"]
+        recorded_anchor = action["dialled"]  # a digest of the address and the way to it
         if anchor_of(connection) == recorded_anchor:
             return True
-        known = ledger.document(MACHINE, action["delegate"]).body
-        return recorded_anchor in bindings_of(known) and is_reached(
-            known, machine_identity_of(await remote.reach(), {})
-        )
+        # The address has changed. That is fine if the ledger knows the old one and the new one as the same machine.
+        record = ledger.document(MACHINE, action["delegate"]).body
+        if recorded_anchor not in bindings_of(record):
+            return False
+        return is_reached(record, machine_identity_of(await remote.reach(), {}))
 
     async def _is_same_owner(self, key: Key, claim: Claim, ledger: Ledger) -> bool:
-        """Whether the name of the machine that has reported `claim` still leads to it."""
-        seen = await DirectAccess(self._context, self._task, self._host, claim.machine).identify(claim.route)
-        return may_use(ledger.document(MACHINE, claim.machine).body, seen, key, claim)
+        """Whether the name of the machine that has reported the resource `key` still leads to that machine."""
+        identity = await DirectAccess(self._context, self._task, self._host, claim.machine).identify(claim.route)
+        return may_use(ledger.document(MACHINE, claim.machine).body, identity, key, claim)
 
     async def act(self, action: JsonObject, ledger: Ledger) -> str:
         """Run a task that a lifecycle rule attaches to a removal, and return its error message, or "".
@@ -235,6 +241,10 @@ class DirectAccess:
                 return f"the action '{action['name']}' was not run: its delegate may now be another machine"
         except (HostUnreachable, BecomeError, RunnerError):
             return f"the action '{action['name']}' failed: {target} is unreachable"
+        return await self._run_action(action, target)
+
+    async def _run_action(self, action: JsonObject, target: str) -> str:
+        """Run a recorded action as a task on `target`, and return its error message, or ""."""
         task = replace(
             self._task,
             action=action["module"],

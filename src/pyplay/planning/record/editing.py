@@ -2,6 +2,10 @@
 
 With these, a user corrects what pyplay believes: `own` lets it remove a resource that it only found, and `forget` makes
 it leave one alone. No host is contacted. Each edit takes the ledger's locks, so that it cannot interfere with an apply.
+
+An entry's key looks like `web1:path:/etc/motd`, where `web1` is its *scope*. The entry has a *claim* for each task that
+manages the resource, and a *stack* is the claims of one playbook. An *intent* announces a change that an apply is about
+to make.
 """
 
 from __future__ import annotations
@@ -34,10 +38,13 @@ def matches(entry: LedgerEntry, patterns: Sequence[str], stack: str | None = Non
     Only `*` is special in a pattern. If `patterns` is empty, every key matches. If `stack` is None, claims are ignored.
     """
     key = str(entry.shown)
-    key_matches = not patterns or any(
-        fnmatchcase(key, pattern.replace("[", "[[]").replace("?", "[?]")) for pattern in patterns
-    )
-    return key_matches and (stack is None or any(claim.stack == stack for claim in entry.claims))
+    if patterns and not any(fnmatchcase(key, _escape_all_but_star(pattern)) for pattern in patterns):
+        return False
+    return stack is None or any(claim.stack == stack for claim in entry.claims)
+
+
+def _escape_all_but_star(pattern: str) -> str:
+    return pattern.replace("[", "[[]").replace("?", "[?]")
 
 
 def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> Iterator[LedgerEntry]:
@@ -77,9 +84,10 @@ def _edit(
     stack = project.request.stack
     with locks_of(project, ledger, f"ledger {operation}") as locks:
         locks.take({scope_lock(entry.key.scope) for entry in matching_entries(ledger, patterns, stack)})
-        entries = list(matching_entries(ledger, patterns, stack))
+        entries = list(matching_entries(ledger, patterns, stack))  # again, since they may have changed before the lock
         check_each_matches(entries, patterns)
-        ledger.write(Transaction(put=[new for entry in entries if (new := change(entry)) != entry], durable=True))
+        changed = (edited for entry in entries if (edited := change(entry)) != entry)
+        ledger.write(Transaction(put=list(changed), durable=True))
     return entries
 
 
@@ -87,8 +95,9 @@ def own(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[Ledge
     """Treat the resources that `patterns` select as created by pyplay, and return their entries."""
 
     def owned(entry: LedgerEntry) -> LedgerEntry:
-        is_owned = entry.ownership is Ownership.OWNED
-        return entry if is_owned else replace(entry, ownership=Ownership.OWNED, original=None, kept="")
+        if entry.ownership is Ownership.OWNED:
+            return entry
+        return replace(entry, ownership=Ownership.OWNED, original=None, kept="")  # it has no earlier state to restore
 
     return _edit(project, ledger, patterns, "own", owned)
 
@@ -103,7 +112,8 @@ def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
     """Rename `old` to `new`; see `ledger.moves`. Raises AuthorError."""
     moved = MovedLedger(ledger, [move_of(old, new)])
     with locks_of(project, ledger, "ledger mv") as locks:
-        locks.take([WORKSPACE] if ledger.lineage() else ())
+        has_workspace = bool(ledger.lineage())  # a workspace gets that id with its first write
+        locks.take([WORKSPACE] if has_workspace else ())
         if not moved.make_moves():
             hint = "run `pyplay ledger show '*'` to see the names"
             raise LedgerError.of("no-entry", f"'{old}' is not in the ledger", help=hint)
@@ -132,7 +142,7 @@ def push(project: Project, ledger: Ledger, lines: Iterable[bytes], *, force: boo
 
 
 def rebind(project: Project, ledger: Ledger, hosts: Sequence[str]) -> None:
-    """Clear the anchors of `hosts` (see `ledger.machines`). Raises LedgerError."""
+    """Forget the addresses and host keys (*anchors*) by which the ledger recognizes `hosts`. Raises LedgerError."""
     transaction = Transaction(durable=True)
     with locks_of(project, ledger, "ledger rebind") as locks:
         locks.take(set(map(scope_lock, hosts)))
@@ -154,8 +164,9 @@ def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[Le
     with locks_of(project, ledger, "ledger forget") as locks:
         entries_to_forget = [*matching_entries(ledger, patterns, stack), *matching_intents(ledger, patterns, stack)]
         check_each_matches(entries_to_forget, patterns)
-        scopes, transaction = {entry.key.scope for entry in entries_to_forget}, Transaction(durable=True)
+        scopes = {entry.key.scope for entry in entries_to_forget}
         locks.take(set(map(scope_lock, scopes)))
+        transaction = Transaction(durable=True)
         for scope in scopes:
             _forget_in(ledger, scope, patterns, stack, transaction)
         ledger.write(transaction)
@@ -165,10 +176,13 @@ def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[Le
 def _forget_in(
     ledger: Ledger, scope: str, patterns: Sequence[str], stack: str | None, transaction: Transaction
 ) -> None:
+    """Add to `transaction` what `forget` does in one scope. If nothing is left there, its machine is forgotten too."""
     entries, document = ledger.entries(scope), ledger.document(INTENT, scope)
-    for entry in [candidate for candidate in entries.values() if matches(candidate, patterns, stack)]:
-        if others := tuple(claim for claim in entry.claims if stack not in (None, claim.stack)):
-            transaction.put.append(replace(entry, claims=others))
+    selected = [entry for entry in entries.values() if matches(entry, patterns, stack)]
+    for entry in selected:
+        of_other_stacks = tuple(claim for claim in entry.claims if claim.stack != stack)
+        if stack is not None and of_other_stacks:
+            transaction.put.append(replace(entry, claims=of_other_stacks))
         else:
             transaction.remove.append(entries.pop(entry.key))
     still_open = [intent for intent in intents.read(ledger, document) if not matches(intent.entry, patterns, stack)]

@@ -6,11 +6,13 @@ all call modules this way.
 
 The host compares its state with the plan within the same call that makes the change. That saves a round trip, and
 leaves little time for anything to come between the two.
+
+The host's report is a list of *entries*, one for each resource. The *parts* of a module are the source files that are
+sent with it.
 """
 
 from __future__ import annotations
 
-from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
@@ -39,7 +41,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.parts import PREFETCHED
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Mapping, Sequence
+    from collections.abc import Awaitable, Iterable, Mapping, Sequence
 
     from pyplay.actions.base import Remote
     from pyplay.ledger.resources.declarations import DesiredResources
@@ -86,7 +88,10 @@ class Terms:
 
 
 class _Unchanged(NamedTuple):
-    """The host's `entries` for a call with `args` that would change nothing. They are part of the finding `batch`."""
+    """A call with `args` that `find_unchanged` has found to change nothing, and that so need not be sent.
+
+    `entries` are the host's report for it. `batch` is the finding of the one call that has checked it with the others.
+    """
 
     args: ModuleOptions
     entries: list[Any]
@@ -97,33 +102,52 @@ class _Unchanged(NamedTuple):
         approved, result = terms.approved, {"changed": False}
         if approved is not None and not _repeats(self.entries, approved):
             return None
-        with suppress(BadEntryError):
-            is_as_approved = approved is not None and terms.brief
-            resources = approved.resources if approved and is_as_approved else self._resources(result)
-            # The host has resolved the path as it is now. That holds if it stays a path through mere directories.
-            stays = all(after and after.get("type", "directory") == "directory" for after in terms.predicted.values())
-            if not terms.predicted or (stays and all(each.reads == each.writes for each in resources)):
-                return replace(self.batch, result=result, resources=resources, is_as_approved=is_as_approved)
-        return None
+        is_as_approved = approved is not None and terms.brief
+        if approved and is_as_approved:
+            resources = approved.resources
+        else:
+            validate = cast("Check", self.batch.check)
+            try:
+                resources = validate(resources_of(self.entries), result)
+            except BadEntryError:
+                return None
+        if terms.predicted and not _keeps_paths(terms.predicted.values(), resources):
+            return None
+        return replace(self.batch, result=result, resources=resources, is_as_approved=is_as_approved)
 
-    def _resources(self, result: ResultView) -> tuple[Resource, ...]:
-        return cast("Check", self.batch.check)(resources_of(self.entries), result)
+
+def _keeps_paths(predicted: Iterable[Mapping[str, Any] | None], resources: Sequence[Resource]) -> bool:
+    """Whether the paths of `resources` still lead to the same files once the `predicted` states have come about.
+
+    The host has resolved each path as it is now. That holds if it stays a path through mere directories.
+    """
+    stay_directories = all(state and state.get("type", "directory") == "directory" for state in predicted)
+    return stay_directories and all(resource.reads == resource.writes for resource in resources)
 
 
 def _repeats(entries: Sequence[Any], approved: Call) -> bool:
     """Whether a host's `entries` are the approved resources, and those are to stay as they are."""
-    found = [(each.get("kind"), each.get("id"), each.get("before")) for each in entries if is_map(each)]
-    return not approved.changed and found == [(*each.id, each.before) for each in approved.resources]
+    reported = [(each.get("kind"), each.get("id"), each.get("before")) for each in entries if is_map(each)]
+    return not approved.changed and reported == [(*each.id, each.before) for each in approved.resources]
 
 
 async def find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Mapping[int, object]:
-    """Implement `ItemParts.find_unchanged` with one call. The host gets only the arguments that the calls differ in."""
-    common = {key: value for key, value in calls[0].items() if all(args.get(key) is value for args in calls)}
-    each = [{key: value for key, value in args.items() if key not in common} for args in calls]
-    batch = await _examine(remote, name, calls[0], Terms(identify=True, each=each), check_mode=True)
-    answers = batch.result.pop(EACH, None)
-    pairs = zip(calls, answers, strict=False) if is_list(answers) else ()
-    return {id(args): _Unchanged(args, entries, batch) for args, entries in pairs if entries and is_list(entries)}
+    """Ask the host in one round trip which of many `calls` would change nothing, as for the files of a recursive copy.
+
+    The result is keyed by the `id` of their arguments. Its values come back to `examine` as the option PREFETCHED.
+    """
+    # The host gets the first call in full, and for each call only the arguments that they differ in.
+    common = {option for option, value in calls[0].items() if all(args.get(option) is value for args in calls)}
+    differences = [{option: value for option, value in args.items() if option not in common} for args in calls]
+    batch = await _examine(remote, name, calls[0], Terms(identify=True, each=differences), check_mode=True)
+    reports = batch.result.pop(EACH, None)
+    if not is_list(reports):
+        return {}
+    return {
+        id(args): _Unchanged(args, entries, batch)
+        for args, entries in zip(calls, reports, strict=False)
+        if entries and is_list(entries)
+    }
 
 
 async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
@@ -134,9 +158,12 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
     if call_options.pop("identify", False):
         terms = replace(terms, identify=True)
     task_remote = cast("TaskRemote", remote)
-    declaration = task_remote.declaration(name) if terms.tracks_ids and not traits_of(name).name else None
+    is_built_in = bool(traits_of(name).name)
+    declaration = task_remote.declaration(name) if terms.tracks_ids and not is_built_in else None
     if declaration is None or not declaration.tracks_ids(args):
         return await _examine(remote, name, args, terms, **call_options)
+
+    # The module's entry in `resources.yml` says that a cloud gives its resources their ids. That takes several calls.
     from pyplay.planning.record.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
@@ -152,7 +179,7 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
 
 
 async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None:
-    """Return `CloudCall.place` for a call of the module `name`, or None if its declaration knows no places."""
+    """Return a digest of the cloud account and region that a call leads to, or None if its module cannot tell."""
     declaration = None if traits_of(name).name else cast("TaskRemote", remote).declaration(name)
     if declaration is None or not declaration.by_id or not declaration.by_id.get("place"):
         return None
@@ -182,33 +209,40 @@ class _Examiner:
 
     def __init__(self, args: ModuleOptions, terms: Terms) -> None:
         self._args, self._terms = args, terms
-        self._table: dict[str, Any] = {}
+        self._table: dict[str, Any] = {}  # the module's `OPTIONS`
         self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
-        self._desired: DesiredResources | None = None
+        self._desired: DesiredResources | None = None  # for a third-party module, what its arguments ask for
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return `module` with the reporting code added, and the instructions for that code, if it needs any."""
         self.expect(module)
         if not module.builtin:
             return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
-        # "survey" is the host's name for the class that reads the state of a module's resources.
-        reader = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
         if self._builtin == JOB_STATUS and self._terms.identify:
             return builder.with_parts(module, EXAMINERS + "recorded"), {"recorded": "job", "identify": True}
-        if reader is None:
+        only_observes = OBSERVE in self._args  # the call reads resources by name; see `observing_call`
+        # "survey" is the host's name for the class that reads the state of a module's resources.
+        reader_class = "observation.Observation" if only_observes else self._table.get("resource", {}).get("survey")
+        if reader_class is None:  # the module has no resources
             return module, None
-        sent = self._serialized_terms() | {"survey": STATE_READERS + reader, "observe": self._args.get(OBSERVE)}
-        parts = EXAMINERS + "examination", STATE_READERS + reader.partition(".")[0]
-        if OBSERVE in self._args:
-            return builder.with_parts(module, *parts, late=readers_of(kind for kind, *_ in self._args[OBSERVE])), sent
+        instructions = self._serialized_terms() | {
+            "survey": STATE_READERS + reader_class,
+            "observe": self._args.get(OBSERVE),
+        }
+        reader_module = reader_class.partition(".")[0]
+        parts = EXAMINERS + "examination", STATE_READERS + reader_module
+        if only_observes:
+            kinds = (kind for kind, *_ in self._args[OBSERVE])
+            return builder.with_parts(module, *parts, late=readers_of(kinds)), instructions
         only_checks = self._terms.is_probe or self._terms.each
         parts_for_changes = () if only_checks else FOR_CHANGES
-        return builder.with_parts(module, *parts, *parts_for_changes), sent
+        return builder.with_parts(module, *parts, *parts_for_changes), instructions
 
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
-        self._table, self._builtin = module.options or {}, module.name.rpartition(".")[2] if module.builtin else ""
+        self._table = module.options or {}
+        self._builtin = module.name.rpartition(".")[2] if module.builtin else ""
         self._secret_options = module.secret_options
 
     def _for_wrapper(self, module: BuiltModule, builder: ModuleBuilder) -> dict[str, Any]:
@@ -227,23 +261,24 @@ class _Examiner:
 
     def _serialized_terms(self) -> dict[str, Any]:
         terms = self._terms
-        sent: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
+        instructions: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
         if terms.is_probe:
-            sent["measure"] = True
+            instructions["measure"] = True  # a plan shows what a directory holds that would be removed
         if terms.each:
-            sent["each"] = to_stored(terms.each)
+            instructions["each"] = to_stored(terms.each)
         if terms.approved is not None:
             entries = list(map(entry_of, terms.approved.resources))
-            for entry, resource in zip(entries, terms.approved.resources, strict=True) if terms.inventories else ():
-                entry["inventory"] = terms.inventories and terms.inventories.get(resource.id)
-            sent["approved"] = {
+            if terms.inventories:
+                for entry, resource in zip(entries, terms.approved.resources, strict=True):
+                    entry["inventory"] = terms.inventories.get(resource.id)
+            instructions["approved"] = {
                 "changed": terms.approved.changed,
                 "resources": entries,
                 "settled": terms.settled,
                 "allow_newer": terms.allow_newer,
                 "brief": terms.brief,
             }
-        return sent
+        return instructions
 
     def finding(self, result: Result, remote: Remote) -> Finding:
         """Extract the report from `result`, which `remote` has just returned. An invalid report fails the call."""
@@ -257,24 +292,33 @@ class _Examiner:
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
-        unsure, marks = bool(result.pop(UNSURE, False)), take_marks(result)
-        is_identified = self._terms.identify and (marks or resources)
-        machine: Mapping[str, Any] = (
-            machine_identity_of(cast("TaskRemote", remote).peer, marks) if is_identified else {}
-        )
+        unsure = bool(result.pop(UNSURE, False))
+        marks = take_marks(result)  # the machine id and host key
+        machine: Mapping[str, Any] = {}
+        if self._terms.identify and (marks or resources):
+            machine = machine_identity_of(cast("TaskRemote", remote).peer, marks)
         return Finding(
-            result, resources, contradicted, self._secret_options, unsure, self._validate, machine, is_as_approved
+            result=result,
+            resources=resources,
+            contradicted=contradicted,
+            secret_options=self._secret_options,
+            unsure=unsure,
+            check=self._validate,
+            machine=machine,
+            is_as_approved=is_as_approved,
         )
 
     def _validate(self, resources: tuple[Resource, ...], result: ResultView) -> tuple[Resource, ...]:
         """Return `resources` after checking that the module may report them. Raises BadEntryError if it may not."""
         if self._builtin == JOB_STATUS:
-            job = self._terms.job
-            return job(resources, result) if job else tuple(resource for resource in resources if not resource.endpoint)
+            if validate_job := self._terms.job:
+                return validate_job(resources, result)
+            # The call that started the job is unknown, so the host is believed only about its own resources.
+            return tuple(resource for resource in resources if not resource.endpoint)
         answers.check_consistent(resources, result, self._desired.endpoint if self._desired else "")
         if self._builtin:
             answers.check_kinds(resources, self._table.get("resource", {}).get("kind", ""))
-        elif "resources" in result:
+        elif "resources" in result:  # a third-party module that reports its resources itself
             answers.check_unaltered(resources, self._args)
         if self._desired is not None:
             answers.check_declared(resources, self._desired)

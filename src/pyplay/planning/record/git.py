@@ -48,9 +48,9 @@ def git_of(project: Project) -> Git:
 def _last_edit(project: Project) -> int:
     """Return when the newest file of the project's tasks, variables or inventory was written."""
     loader, inventory = project.loader, project.inventory
-    tops = {play.basedir for play in loader.plays.values()} | {files.basedir for files in inventory.vars_files}
-    tops |= {role.path for role in loader.roles.values()}
-    paths = {path for top in tops for pattern in _CONFIGURATION for path in Path(top).glob(pattern)}
+    bases = {play.basedir for play in loader.plays.values()} | {files.basedir for files in inventory.vars_files}
+    bases |= {role.path for role in loader.roles.values()}
+    paths = {path for base in bases for pattern in _CONFIGURATION for path in Path(base).glob(pattern)}
     paths.update(map(Path, (*project.request.playbooks, *inventory.parsed)))
     newest = 0
     for path in paths:
@@ -72,16 +72,25 @@ class Git:
 
     def checkout(self) -> Checkout:
         """Return the checkout as it is now."""
-        head = self._commits("--max-count=1", "HEAD")
+        head = self._commit("HEAD")
         if not head or not self._ask("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
             return Checkout(str(self._root), time=self._last_edit(), place=_place(self._directory.resolve()))
         # CI plans on a temporary merge commit. If the branch is then fast-forwarded, only its own commit survives.
-        branch = (each for each in self._commits("--max-count=1", "HEAD^2") if each.tree == head[0].tree)
-        commit = next(branch, head[0])
-        edits = self._ask("diff", "--name-only", "HEAD", "--") or ""
+        merged_branch = self._commit("HEAD^2")
+        commit = merged_branch if merged_branch and merged_branch.tree == head.tree else head
+        edited_files = self._ask("diff", "--name-only", "HEAD", "--")
         return Checkout(
-            str(self._root), commit.name, commit.time, edits and _digest(edits), _place(self._root), commit.tree
+            root=str(self._root),
+            commit=commit.name,
+            time=commit.time,
+            edits=_digest(edited_files) if edited_files else "",
+            place=_place(self._root),
+            tree=commit.tree,
         )
+
+    def _commit(self, revision: str) -> _Commit | None:
+        commits = self._commits("--max-count=1", revision)
+        return commits[0] if commits else None
 
     def _commits(self, *arguments: str) -> list[_Commit]:
         lines = (self._ask("log", "--no-show-signature", "--format=%H %ct %T", *arguments, "--") or "").splitlines()
@@ -94,23 +103,25 @@ class Git:
         """
         if not earlier.tree or self._is_ancestor(earlier.commit, "HEAD"):
             return earlier.commit
-        later = self._commits(f"--max-age={earlier.time}", "HEAD")
-        same = (each.name for each in later if each.tree == earlier.tree)
-        return next((name for name in same if not self._is_ancestor(name, earlier.commit)), earlier.commit)
+        for commit in self._commits(f"--max-age={earlier.time}", "HEAD"):
+            if commit.tree == earlier.tree and not self._is_ancestor(commit.name, earlier.commit):
+                return commit.name
+        return earlier.commit
 
     def lacks(self, earlier: Checkout) -> str:
         """Return what an apply from the checkout `earlier` had and this checkout lacks, or ""."""
         now = self.checkout()
-        if not earlier.commit:
+        if not earlier.commit:  # it was not in git
             # In the same place, older files are the user's own doing, such as a restored backup.
             is_older_copy = earlier.place not in ("", now.place) and 0 < self._last_edit() < earlier.time
             return "the newer files of another copy" if is_older_copy else ""
         if now.commit == earlier.commit:
-            has_edits = earlier.edits in ("", now.edits) or earlier.place == now.place
-            return "" if has_edits else "uncommitted changes"
+            has_its_edits = earlier.edits in ("", now.edits) or earlier.place == now.place
+            return "" if has_its_edits else "uncommitted changes"
         return "" if now.commit and self._follows(earlier, now) else f"the commit {earlier.commit[:10]}"
 
     def _follows(self, earlier: Checkout, now: Checkout) -> bool:
+        """Whether the commit of `now` comes after that of `earlier`."""
         if self._is_ancestor(self.counterpart(earlier), "HEAD"):
             return True
         if self._is_ancestor(now.commit, earlier.commit):
@@ -118,7 +129,8 @@ class Git:
         # The history cannot tell in a shallow clone, nor after an amend or a rebase. There the dates decide.
         if self._ask("rev-parse", "--is-shallow-repository") == "true":
             return now.time > earlier.time
-        was_rewritten = self._ask("for-each-ref", "--count=1", f"--contains={earlier.commit}") == ""
+        refs_with_earlier = self._ask("for-each-ref", "--count=1", f"--contains={earlier.commit}")
+        was_rewritten = refs_with_earlier == ""  # git knows the commit, but no branch or tag has it any more
         return was_rewritten and now.time >= earlier.time
 
     def _is_ancestor(self, older: str, newer: str) -> bool:
@@ -130,7 +142,7 @@ class Git:
         A tracked file that is merely missing does not count: that is also how a broken or sparse checkout looks.
         """
         path = os.path.normpath(self._root / path)
-        if self._ask("ls-files", "--", path) != "":
+        if self._ask("ls-files", "--", path) != "":  # it is still tracked, or git has failed
             return False
         deletions = "--no-renames", "--diff-filter=D", "--name-only", "--end-of-options"
         return bool(
@@ -143,6 +155,7 @@ class Git:
         renames = "--cached", "--find-renames", "--diff-filter=R", "--name-status", "-z", "--end-of-options"
         fields = (self._ask("diff", *renames, since or "HEAD", "--") or "").split("\0")
         top = self._directory / (self._ask("rev-parse", "--show-cdup") or "")
+        # Each rename has three fields: its status, the old path and the new path.
         for old, new in zip(fields[1::3], fields[2::3], strict=True):
             if os.path.relpath(top / old, self._root) == path:
                 return os.path.relpath(top / new, self._root)
@@ -165,6 +178,7 @@ class Git:
 
 
 def _place(directory: Path) -> str:
+    """Return a digest that tells this copy of a project from those in other directories or on other machines."""
     return _digest(f"{os.uname().nodename} {directory}")
 
 

@@ -3,6 +3,9 @@
 Say that an apply changes `nginx.conf`, and fails before "Restart nginx". A later plain run finds the file right and
 notifies nothing, so it must learn of the restart from here. `resume.pending_files` defines the interface, because that
 package cannot import this one.
+
+A host's pending handlers map a *key*, the digest of a handler's name, to the task that notified it. If the apply did
+not know the handler, as after a crash, the key is `notify:` and the name that was notified.
 """
 
 from __future__ import annotations
@@ -32,10 +35,11 @@ class LedgerHandlers:
 
     def __init__(self, project: Project) -> None:
         self._project = project
-        self._done: dict[str, set[str]] = {}
+        self._done: dict[str, set[str]] = {}  # by host, the keys of the pending handlers that have now run
 
     @cached_property
     def _pending(self) -> dict[str, dict[str, str]]:
+        """The pending handlers by host. The ledger is read only when they are first needed."""
         project = self._project
         try:
             stored = without_hanging(project, project.settings.ledger_url, self._read)
@@ -48,13 +52,15 @@ class LedgerHandlers:
     def _read(self) -> dict[str, dict[str, str]]:
         project, settings = self._project, self._project.settings
         with closing(open_ledger(project)) as ledger:
-            pending = read_pending(ledger, stack := stack_of(project))
+            stack = stack_of(project)
+            pending = read_pending(ledger, stack)
             # In a shared ledger, another project may have a playbook of the same name. Its handlers are not ours.
             may_be_namesake = pending and settings.ledger_url and not (project.request.stack or settings.stack)
             return {} if may_be_namesake and other_projects(ledger, stack, project_of(project)) else pending
 
     @cached_property
     def _handlers(self) -> dict[str, Task]:
+        """The handlers of the loaded plays and roles, by key."""
         loader = self._project.loader
         blocks = [block for holder in (*loader.plays.values(), *loader.roles.values()) for block in holder.handlers]
         return {handler_key(handler): handler for handler in tasks_of(blocks)}
@@ -64,8 +70,10 @@ class LedgerHandlers:
         resolved: dict[str, str] = {}
         for key, notifier in pending.items():
             name = key.removeprefix(NOTIFY)
-            keys = [own for own, task in self._handlers.items() if name in (task.name, task.label, *task.listen)]
-            resolved |= dict.fromkeys(keys or [key], notifier)
+            listeners = [
+                listener for listener, task in self._handlers.items() if name in (task.name, task.label, *task.listen)
+            ]
+            resolved |= dict.fromkeys(listeners or [key], notifier)
         return resolved
 
     def of(self, host: str) -> Mapping[str, str]:
@@ -93,11 +101,12 @@ class LedgerHandlers:
 
     def _clear(self) -> None:
         with closing(open_ledger(self._project)) as ledger:
-            stored = read_pending(ledger, stack := stack_of(self._project))
-            remaining = {
-                host: {key: value for key, value in self._resolved(stored.get(host, {})).items() if key not in done}
-                for host, done in self._done.items()
-            }
+            stack = stack_of(self._project)
+            stored = read_pending(ledger, stack)
+            remaining: dict[str, dict[str, str]] = {}
+            for host, done in self._done.items():
+                pending = self._resolved(stored.get(host, {}))
+                remaining[host] = {key: notifier for key, notifier in pending.items() if key not in done}
             write_pending(ledger, stack, remaining)
 
     def _warn(self, message: str) -> None:

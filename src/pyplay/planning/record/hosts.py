@@ -31,7 +31,9 @@ def settle_intents(project: Project, ledger: Ledger, hosts: Collection[str] | No
     if ledger.documents(INTENT):
         from pyplay.planning.record.recovery import recover  # noqa: PLC0415  # only after a crash
 
-        stack = None if hosts is not None or project.options.limit else stack_of(project)
+        # A run of the whole playbook also resolves the playbook's intents on hosts that are no longer in its plays.
+        is_limited = hosts is not None or project.options.limit
+        stack = None if is_limited else stack_of(project)
         recover(project, ledger, hosts_of(project) if hosts is None else hosts, stack)
 
 
@@ -40,9 +42,11 @@ def hosts_of(project: Project) -> set[str]:
     hosts: set[str] = set()
     for play in project.loader.plays.values():
         with suppress(AuthorError):  # the run reports the error
-            pattern = project.render(_as_list(play.hosts), {**play.vars, **project.extra_vars})
-            patterns = [str(name) for part in _as_list(pattern) for name in _as_list(part)]
-            hosts.update(map(str.__str__, select_names(project.inventory, patterns, limit=project.options.limit)))
+            rendered = project.render(_as_list(play.hosts), {**play.vars, **project.extra_vars})
+            # An element such as "{{ web_servers }}" may itself render to a list.
+            patterns = [str(pattern) for element in _as_list(rendered) for pattern in _as_list(element)]
+            names = select_names(project.inventory, patterns, limit=project.options.limit)
+            hosts.update(map(str.__str__, names))  # as plain strings, without their origin in the YAML
     return hosts
 
 
@@ -51,14 +55,13 @@ def _as_list(value: Any) -> list[Any]:
 
 
 def review_machines(project: Project, recorded: Mapping[str, Any], contacted: Mapping[str, Any]) -> set[str]:
-    """Warn about machines that were replaced or renamed, and return the scopes that therefore must not be pruned.
+    """Warn about machines that were replaced or renamed, and return the names of those that must not be pruned.
 
     `contacted` describes the machines as this run found them, and `recorded` as the ledger has them. `localhost` is not
     compared, because it is a different machine for each controller that shares the ledger.
     """
-    recorded, contacted = (
-        {name: body for name, body in machines.items() if name != CONTROLLER} for machines in (recorded, contacted)
-    )
+    recorded = {name: machine for name, machine in recorded.items() if name != CONTROLLER}
+    contacted = {name: machine for name, machine in contacted.items() if name != CONTROLLER}
     unprunable: set[str] = set()
     for scopes, warning in review(recorded, contacted, project.inventory.hosts):
         unprunable.update(scopes)

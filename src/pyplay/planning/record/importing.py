@@ -40,8 +40,8 @@ def record_existing(
 ) -> list[LedgerEntry]:
     """Record the existing resources of `plan` in the ledger, and return their entries. Raises AuthorError.
 
-    Resources that the plan's stack already claims are skipped, and so are those that `patterns` exclude. With `own`,
-    they count as created by pyplay.
+    Resources that the ledger already records for the playbook (its *stack*) are skipped, and so are those that
+    `patterns` exclude. With `own`, they count as created by pyplay.
     """
     with closing(open_ledger(project)) as ledger:
         if plan.ledger is None or locks is None:
@@ -52,20 +52,22 @@ def record_existing(
 def _record(
     project: Project, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks, *, patterns: Sequence[str], own: bool
 ) -> list[LedgerEntry]:
+    """Do the work of `record_existing`. `basis` holds what the plan knew of the ledger and of the machines."""
     existing = _existing_resources(ledger, plan, basis)
     matching = [report for report in existing if matches(LedgerEntry(key=report.key), patterns)]
     check_each_matches([LedgerEntry(key=report.key) for report in matching], patterns)
+
     scopes = {report.key.scope for report in matching}
     locks.take(set(map(scope_lock, scopes)))
     join_stack(project, ledger, basis.stack, basis.project)
     recording = Recording(project, ledger, basis.stack, "import")
     recording.begin()
     update(ledger, lambda: machines.recording_batch(ledger, basis.machines))
-    claimed = {
-        key for scope in scopes for key, entry in ledger.entries(scope).items() if matches(entry, (), basis.stack)
-    }
-    new = [report for report in matching if report.key not in claimed]
-    # These differ from what their tasks ask for. As accepted drift, they are probed even under `--no-refresh`.
+
+    recorded = (entry for scope in scopes for entry in ledger.entries(scope).values())
+    in_stack = {entry.key for entry in recorded if matches(entry, patterns=(), stack=basis.stack)}
+    new = [report for report in matching if report.key not in in_stack]
+    # These differ from what their tasks ask for. As accepted drift, a plan checks them even under `--no-refresh`.
     differing = {report.key for report in new if report.resource.changes}
     batch = Writer(ledger, recording.run).batch(list(map(_as_unchanged, new)))
     entries = [replace(entry, accepted=entry.key in differing) for entry in batch.put if isinstance(entry, LedgerEntry)]
@@ -77,17 +79,18 @@ def _record(
 
 
 def skipped_note(plan: Plan) -> str:
-    """Return a sentence about the hosts and tasks that `plan` could not probe, or "" if it probed all of them."""
+    """Return a sentence about the hosts and tasks that `plan` could not predict, or "" if there are none."""
     planned = dict(planned_hosts(plan))
     undecided = sum(
         step.verdict is Verdict.UNDECIDED and step.is_work for host in planned.values() for step in host.steps
     )
     counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "undecided task": undecided}
     listed = ", ".join(pluralize(count, noun) for noun, count in counts.items() if count)
-    return listed and f" Skipped: {listed}; run `pyplay plan` to see why."
+    return f" Skipped: {listed}; run `pyplay plan` to see why." if listed else ""
 
 
 def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Report]:
+    """Yield a report for each resource that exists, and that a task names and wants to exist."""
     sources = sources_digest(basis.sources or ())
     for name, host in planned_hosts(plan):
         for step in host.steps:
@@ -97,5 +100,6 @@ def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Re
 
 
 def _as_unchanged(report: Report) -> Report:
+    """Return `report` with the resource as it is now, since the planned change is not made."""
     resource = replace(report.resource, change=Change.NONE, after=report.resource.before, kept={})
     return replace(report, resource=resource, tainted=False)

@@ -35,5 +35,6 @@ class IntentWriter:
         return asyncio.shield(self._writing)
 
     async def _write(self) -> None:
-        reports, self._reports, self._writing = self._reports, [], None
+        reports, self._reports = self._reports, []
+        self._writing = None  # the next report starts a new group
         intents.add(self._ledger, reports, self._run)

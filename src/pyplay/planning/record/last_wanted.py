@@ -24,10 +24,11 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.model.removals import Removal
     from pyplay.planning.model.steps import Plan
 
 ClaimId = tuple[str, int]
-"""The host of a claim, and its `Claim.order`."""
+"""The host of a claim, and its `Claim.order`: the number that it got when it was first recorded."""
 
 
 class WantingRun(NamedTuple):
@@ -49,7 +50,8 @@ class LastWanted:
         """Return the run that last wanted a claim. It is empty if no run is recorded."""
         if host not in self.hosts:
             return WantingRun()
-        name, serial, checkout = self.hosts[host]["earlier"].get(str(order), self.hosts[host]["latest"])
+        runs = self.hosts[host]
+        name, serial, checkout = runs["earlier"].get(str(order), runs["latest"])
         return WantingRun(name, serial, Checkout(*checkout))
 
 
@@ -57,26 +59,32 @@ def wanted_document(
     ledger: Ledger, stack: str, run: WantingRun, hosts: Collection[str], unwanted: Iterable[ClaimId] = ()
 ) -> Document:
     """Return the document to store if `run` wants all claims of `hosts` but the `unwanted` ones."""
-    orders = defaultdict[str, list[int]](list)
+    unwanted_by_host = defaultdict[str, list[int]](list)
     for host, order in unwanted:
-        orders[host].append(order)
-    before = LastWanted(ledger, stack)
-    new = {
-        host: {"latest": run, "earlier": {str(order): before.of(host, order) for order in orders[host]}}
-        for host in hosts
-    }
-    return replace(before.document, body=before.hosts | new)
+        unwanted_by_host[host].append(order)
+    stored = LastWanted(ledger, stack)
+    body = dict(stored.hosts)
+    for host in hosts:
+        earlier = {str(order): stored.of(host, order) for order in unwanted_by_host[host]}
+        body[host] = {"latest": run, "earlier": earlier}
+    return replace(stored.document, body=body)
 
 
 def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
-    """Yield a message for each orphan of `plan` that it would remove, although a newer run has wanted it."""
+    """Yield a message for each resource that `plan` would remove as unwanted, although a newer run has wanted it."""
     if plan.ledger is None:
         return
-    wanted, unwanted = LastWanted(ledger, plan.ledger.stack), set(plan.orphans.unwanted)
+    last_wanted = LastWanted(ledger, plan.ledger.stack)
+    for removal in _orphan_removals(plan):
+        runs = (last_wanted.of(claim.host, claim.order) for claim in removal.claims)
+        if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):
+            yield f"{removal.entry.shown} was still wanted by the newer run {newer.name}"
+
+
+def _orphan_removals(plan: Plan) -> list[Removal]:
+    """Return the removals that `plan` carries out for *orphans*, the resources that no task manages any more."""
+    unwanted = set(plan.orphans.unwanted)
     removals = list(plan.orphans.removals) if plan.orphans.prunes else []
     for _, _, replacement in plan.replacements:  # a replacement removes its task's orphans even without --prune
         removals += (each for each in replacement.removals if (each.claim.host, each.claim.order) in unwanted)
-    for removal in (removal for removal in removals if removal.is_work):
-        runs = (wanted.of(claim.host, claim.order) for claim in removal.claims)
-        if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):
-            yield f"{removal.entry.shown} was still wanted by the newer run {newer.name}"
+    return [removal for removal in removals if removal.is_work]

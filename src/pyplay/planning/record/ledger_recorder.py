@@ -5,6 +5,10 @@ and written in batches, at the latest before the next task is sent.
 
 An apply has also written an *intent* before each change, in case it crashes. Once the result is recorded, the intent is
 *closed*, that is, deleted. If a call gets no answer, its intent stays for `recovery`.
+
+A *scope* is the machine or service that has a resource. A *step* sums up what one task or loop item has done; it is
+*cut off* if its last call got no answer, and *detached* if it has left an async job running. An *identity* says which
+machine has answered under a host's name, and its *binding* is a digest of that (see `ledger.machines`).
 """
 
 from __future__ import annotations
@@ -39,6 +43,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.ledger.writer import Writer
     from pyplay.planning.model.steps import Step
+    from pyplay.planning.record.attachments import LedgerNotes
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.read_records import Renewals
     from pyplay.playbook.model import Task
@@ -75,10 +80,12 @@ class MachineTracker:
 
     def result_received(self, result: TaskResult) -> None:
         """Collect the machines that `result` reports."""
-        notes = notes_of(result)
-        for name, seen in notes.machines if notes else ():
-            first = self.machines.setdefault(name, seen)
-            if first is not seen and not (machines.is_proven(first, seen) and first["id"] == seen["id"]):
+        if (notes := notes_of(result)) is None:
+            return
+        for name, identity in notes.machines:
+            first = self.machines.setdefault(name, identity)
+            is_same = first is identity or (machines.is_proven(first, identity) and first["id"] == identity["id"])
+            if not is_same:
                 self.machines[name] = {**first, "binding": machines.MIXED}
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
@@ -117,14 +124,15 @@ class LedgerRecorder(MachineTracker):
         self.renewals = renewals
         self._ledger, self._run, self._warn, self._locks = ledger, run, warn, locks
         self._pending_reports: list[Report] = []
-        self._identities: set[tuple[str, ...]] = set()  # the name, binding and route of each
-        self._first_identities: dict[str, Mapping[str, Any]] = {}  # these two are not written yet
+        self._identities: set[tuple[str, ...]] = set()  # the name, binding and route of each that was ever queued
+        # The identities that are not written yet: the first one under each name, and any further ones.
+        self._first_identities: dict[str, Mapping[str, Any]] = {}
         self._later_identities: list[dict[str, Mapping[str, Any]]] = []
-        # The items that have ended since the last write, by host, address and key, and the scopes of their intents.
-        self._ended: dict[tuple[str, str, str], Step] = {}
-        self._unstarted: set[tuple[str, ...]] = set()  # likewise, the items that their host is known not to start
-        self._intent_scopes: set[str] = set()
-        self._finished_jobs: set[Key] = set()
+        # What has happened since the last write. It decides which intents the next write closes.
+        self._ended: dict[tuple[str, str, str], Step] = {}  # the items that have ended, as `_item_of` names them
+        self._unstarted: set[tuple[str, ...]] = set()  # the items that their host is known not to start
+        self._intent_scopes: set[str] = set()  # the scopes in which those items have intents
+        self._finished_jobs: set[Key] = set()  # the resources whose async job has reported its change
         self._disconnected: set[str] = set()  # the hosts of the items that lost their connection
         self._last_write = time.monotonic()
         # By host and file: the digest of the content that a task has overwritten, and that task's name.
@@ -142,29 +150,23 @@ class LedgerRecorder(MachineTracker):
     def _writer(self) -> Writer:
         from pyplay.ledger.writer import Writer  # noqa: PLC0415
 
-        return Writer(self._ledger, self._run, untaints=self._locks is not None)
+        is_apply = self._locks is not None
+        return Writer(self._ledger, self._run, untaints=is_apply)
 
     def result_received(self, result: TaskResult) -> None:
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
-        self.seen[result.host] += not result.skipped
+        self.seen[result.host] += 0 if result.skipped else 1  # a host is listed even if it skips every task
         if (notes := notes_of(result)) is None:
             return
-        for name, seen in notes.machines:
-            self._queue_identity(name, seen)
+        for name, identity in notes.machines:
+            self._queue_identity(name, identity)
         super().result_received(result)
         if notes.intent_scopes:
-            self._intent_scopes.update(notes.intent_scopes)
-            self._ended |= {(result.host, step.address, step.key): step for step in steps_of(result)}
-            if result.halts:
-                self._note_unstarted(result.host, result.task_id, 1 + max(step.item for step in steps_of(result)))
-            if notes.disconnected:
-                self._disconnected.add(result.host)
-            if any(step.detached for step in steps_of(result)):
-                self._expect_jobs(notes.intent_scopes)
+            self._note_ended(result, notes)
         for report in notes.reports:
             self._queue_report(report)
         if result.notify and not result.failed and notes.intent_scopes:
-            return  # the engine has yet to notify the handlers
+            return  # the engine has yet to notify the handlers, and until then only the intents record them
         if (
             len(self._pending_reports) >= _MAX_PENDING_REPORTS
             or time.monotonic() - self._last_write > _MAX_WRITE_DELAY
@@ -183,27 +185,40 @@ class LedgerRecorder(MachineTracker):
                 self._note_unstarted(task.host, task.task_id, task.begun)
         self._intent_scopes.update(document.name for document in self._ledger.documents(INTENT))
 
+    def _note_ended(self, result: TaskResult, notes: LedgerNotes) -> None:
+        """Note how the items of a task with intents have ended."""
+        steps = steps_of(result)
+        self._intent_scopes.update(notes.intent_scopes)
+        self._ended |= {(result.host, step.address, step.key): step for step in steps}
+        if result.halts:  # the host stops here, in the middle of its loop if it has one
+            last_position = max(step.item for step in steps)
+            self._note_unstarted(result.host, result.task_id, last_position + 1)
+        if notes.disconnected:
+            self._disconnected.add(result.host)
+        if any(step.detached for step in steps):
+            self._expect_jobs(notes.intent_scopes)
+
     def _note_unstarted(self, host: str, task_id: int, position: int) -> None:
         """Note that the items from `position` on have not started. Those that were sent ahead have intents."""
         self._unstarted.update((host, *item) for item in self.items_from(host, task_id, position))
 
-    def _queue_identity(self, name: str, seen: JsonObject) -> None:
+    def _queue_identity(self, name: str, identity: JsonObject) -> None:
         """Queue a new machine identity. Only the first one under a name can replace the recorded machine."""
-        route_anchor = seen["anchors"][0]
-        key = name, seen["binding"], route_anchor
+        route_anchor = identity["anchors"][0]
+        key = name, identity["binding"], route_anchor
         if key in self._identities:
             return
         self._identities.add(key)
         if name in self.machines or name in self._first_identities:
-            self._later_identities.append({name: seen})
+            self._later_identities.append({name: identity})
         else:
-            self._first_identities[name] = seen
+            self._first_identities[name] = identity
 
     def _expect_jobs(self, scopes: Sequence[str]) -> None:
         """Remember the planned changes of async jobs, so that a later `async_status` task can confirm them."""
-        for scope in scopes:
-            from pyplay.ledger.intents import read  # noqa: PLC0415
+        from pyplay.ledger.intents import read  # noqa: PLC0415  # only an apply has intents
 
+        for scope in scopes:
             for intent in read(self._ledger, self._ledger.document(INTENT, scope)):
                 if (step := self._step_of(intent)) and step.detached and not step.cut_off:
                     self.awaited[intent.entry.key] = intent.entry.claims[0]
@@ -213,23 +228,24 @@ class LedgerRecorder(MachineTracker):
         return self._ended.get(_item_of(intent)) if intent.entry.run == self._run else None
 
     def _queue_report(self, report: Report) -> None:
-        job = self.awaited.get(report.key)
-        if job and report.claim.module.endswith("async_status") and report.claim.may_speak_for(job):
-            report = replace(report, claim=replace(job, binding=report.claim.binding), blob=b"")
+        job_claim = self.awaited.get(report.key)
+        if job_claim and report.claim.module.endswith("async_status") and report.claim.may_speak_for(job_claim):
+            # The resource belongs to the task that started the job, and not to the one that has polled it.
+            report = replace(report, claim=replace(job_claim, binding=report.claim.binding), blob=b"")
         self._pending_reports.append(report)
         self.reported.add(report.key)
         if report.resource.changes:
             self.changed += 1
-            if job:
+            if job_claim:
                 self._finished_jobs.add(report.key)
                 self._intent_scopes.add(report.key.scope)
             self._warn_if_undone(report)
 
     def _warn_if_undone(self, report: Report) -> None:
-        """Warn if a partial edit restores file content that an earlier task of this run overwrote."""
-        resource, overwritten = report.resource, self._overwritten[report.claim.host]
+        """Warn if an edit, as by `lineinfile`, restores the content that an earlier `copy` of this run overwrote."""
         from pyplay.ledger.writer import file_of  # noqa: PLC0415
 
+        resource, overwritten = report.resource, self._overwritten[report.claim.host]
         if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
         elif (file := file_of(report)) and file in overwritten:
@@ -270,17 +286,20 @@ class LedgerRecorder(MachineTracker):
         if self._intent_scopes:
             self.before_closing()
             update(self._ledger, self._closing_batch)
-            self._ended, self._intent_scopes, self._finished_jobs, self._disconnected = {}, set(), set(), set()
-            self._unstarted = set()
+            self._ended.clear()
+            self._unstarted.clear()
+            self._intent_scopes.clear()
+            self._finished_jobs.clear()
+            self._disconnected.clear()
         self._last_write = time.monotonic()
 
     def _closing_batch(self) -> Transaction:
         """Return the transaction that leaves only the intents that are still open."""
+        from pyplay.ledger.intents import read, store  # noqa: PLC0415  # only an apply has intents
+
         transaction = Transaction()
         for scope in self._intent_scopes:
             document = self._ledger.document(INTENT, scope)
-            from pyplay.ledger.intents import read, store  # noqa: PLC0415
-
             stored = read(self._ledger, document)
             if (still_open := list(self._still_open(stored))) != stored:
                 store(self._ledger, document, still_open, transaction)
@@ -290,21 +309,29 @@ class LedgerRecorder(MachineTracker):
         """Yield the intents whose outcome is unknown: the call is running, got no answer, or left a job behind."""
         for intent in stored:
             entry, step = intent.entry, self._step_of(intent)
-            # `async_status` has reported the job's change.
-            if entry.run == self._run and entry.key in self._finished_jobs and (entry.pending or step):
+            if entry.run == self._run and self._is_obsolete(intent, step):
                 continue
-            is_cut_off = entry.run == self._run and not entry.pending and (step is None or step.cut_off)
-            # The host is known never to have started the item.
-            if is_cut_off and not entry.tainted and _item_of(intent) in self._unstarted:
-                continue
-            if is_cut_off and intent.before is None and entry.claims[0].host in self._disconnected:
-                continue  # if the call never arrived, whoever does its work by hand must not lose that to `destroy`
-            if step is None:
+            if step is None:  # there is no news of its item
                 yield intent
-            elif step.cut_off:
+            elif step.cut_off:  # the change may be half made
                 yield replace(intent, entry=replace(entry, tainted=True))
-            elif step.detached and not any(call.failed for call in step.calls):
+            elif step.detached and not any(call.failed for call in step.calls):  # a job is making the change
                 yield replace(intent, entry=replace(entry, pending=True))
+
+    def _is_obsolete(self, intent: ChangeRecord, step: Step | None) -> bool:
+        """Whether an intent of this run is closed even without an answer to its own call."""
+        entry = intent.entry
+        if entry.key in self._finished_jobs and (entry.pending or step):
+            return True  # `async_status` has reported the job's change
+        has_answer = entry.pending or (step is not None and not step.cut_off)
+        if has_answer:
+            return False
+        if not entry.tainted and _item_of(intent) in self._unstarted:
+            return True
+        # The call may never have arrived. If somebody then creates the resource by hand, recovery would take it for
+        # pyplay's, and `destroy` would remove it.
+        creates_resource = intent.before is None
+        return creates_resource and entry.claims[0].host in self._disconnected
 
 
 def _item_of(intent: ChangeRecord) -> tuple[str, str, str]:
@@ -334,5 +361,6 @@ class _CombinedObserver(ForwardingObserver):
             self._tracker.interrupted(stopped)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """The engine is about to send `task`, so write what the earlier ones have reported."""
         self._tracker.flush()
         return self._observer.rounds(iterator, task, rounds)

@@ -8,6 +8,10 @@ Most runs change little. If every task still reported its resources, the control
 - After a call, `is_recorded` compares what the host has described with the ledger.
 
 The view also notes which machine has answered under each name, since the records of a reinstalled host no longer count.
+That answer is the machine's *identity*, and its *binding* is a digest of it (see `ledger.machines`).
+
+The ledger has an *entry* for each resource, with a *claim* for each task that manages it. A *stack* is the claims of
+one playbook, and a *scope* is the machine or service that has the resource. A *step* sums up the calls of a loop item.
 """
 
 from __future__ import annotations
@@ -15,7 +19,7 @@ from __future__ import annotations
 from collections import defaultdict
 from contextlib import suppress
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError
@@ -47,7 +51,14 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
     from pyplay.templating.templar import Templar
 
-    _RecordedCall = tuple[ModuleOptions, LedgerEntry, Claim, bool]  # the bool: whether it is still in effect
+
+class _RecordedCall(NamedTuple):
+    """The arguments with which `claim` was last applied to `entry`. For `is_in_effect`, see `_still_in_effect`."""
+
+    args: ModuleOptions
+    entry: LedgerEntry
+    claim: Claim
+    is_in_effect: bool
 
 
 class LedgerView:
@@ -63,17 +74,23 @@ class LedgerView:
         self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
         self.run, self.sources = run, sources
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
-        self._receipts: dict[str, set[str]] = {}  # the receipts, by machine
-        self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed
-        self._identities: dict[str, dict[tuple[str, str], dict[str, Any]]] = {}  # by name, then by binding and route
+
+        # What has been read from the ledger.
+        self._receipts: dict[str, set[str]] = {}  # by machine, the digests of the recorded calls
+        self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
+        self._calls: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}  # by machine; see `_calls_on`
+        self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
+
+        # The machines that have answered, by name.
+        self._identities: dict[str, dict[tuple[str, str], dict[str, Any]]] = {}  # then by binding and route
         self._replaced: set[str] = set()
         self.unreported: dict[str, list[dict[str, Any]]] = {}  # the identities that the controller has not been sent
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, the identities of its plan
-        self.intent_scopes: dict[tuple[str, str], set[str]] = {}  # where each running (host, address) has intents
-        self.disconnected: set[tuple[str, str]] = set()  # the running (host, address) that have lost a connection
-        self._confirmed: dict[tuple[str, str], list[tuple[Key, tuple[str, ...]]]] = {}  # see `LedgerNotes`
-        self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
-        self._claims: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}
+
+        # What each running task will send in the `LedgerNotes` fields of these names, by host and task address.
+        self.intent_scopes: dict[tuple[str, str], set[str]] = {}
+        self.disconnected: set[tuple[str, str]] = set()
+        self._confirmed: dict[tuple[str, str], list[tuple[Key, tuple[str, ...]]]] = {}
 
     @cached_property
     def lifecycle(self) -> RuleRecords:
@@ -118,27 +135,30 @@ class LedgerView:
     def note_machine(
         self,
         machine: str,
-        seen: JsonObject,
+        identity: JsonObject,
         connection: ConnectionOptions,
         secrets: SecretTexts,
         *,
         only_if_changed: bool = False,
     ) -> None:
-        """Keep the identity `seen` for the controller, which decides whether the reports with its binding count.
+        """Keep `identity` for the controller, which decides whether the reports with its binding count.
 
         If the name now belongs to a different machine, the old ledger entries are disregarded. If `only_if_changed` is
         true, the identity is sent only if it differs from the record, or along with a report.
         """
         identities = self._identities.setdefault(machine, {})
-        route_anchor = seen["anchors"][0]
-        key = seen["binding"], route_anchor
+        route_anchor = identity["anchors"][0]
+        key = identity["binding"], route_anchor
         if key in identities:
             return
-        known = self.record_of(machine)
-        found = identities[key] = {**seen, "words": connection_variables_of(connection, secrets, known.get("words"))}
-        if not (only_if_changed and is_proven(known, found) and updated(known, found) == known):
-            self.unreported.setdefault(machine, []).append(found)
-        if self.records and is_other_machine(known, found):
+        record = self.record_of(machine)
+        # "words" is the stored key for the variables that reach the machine even without the inventory.
+        connection_variables = connection_variables_of(connection, secrets, record.get("words"))
+        identity = identities[key] = {**identity, "words": connection_variables}
+        may_omit = only_if_changed and is_proven(record, identity) and updated(record, identity) == record
+        if not may_omit:
+            self.unreported.setdefault(machine, []).append(identity)
+        if self.records and is_other_machine(record, identity):
             self._receipts[machine] = set()
             self._replaced.add(machine)
 
@@ -153,8 +173,8 @@ class LedgerView:
 
         If the plan did not contact the machine either, it has taken the call's resources from the ledger.
         """
-        seen = self.planned_machines.get(machine)
-        return seen.get("binding", "") if seen else bindings_of(self.record_of(machine))[-1]
+        identity = self.planned_machines.get(machine)
+        return identity.get("binding", "") if identity else bindings_of(self.record_of(machine))[-1]
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
         """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
@@ -173,20 +193,27 @@ class LedgerView:
         new_reports: list[Report] = []
         for step in steps:
             if self.records and not self.is_recorded(host, step):
-                of_step = self.reports_of(host, step)
-                self._reported.update(hash(report.key) for report in of_step)
-                new_reports += of_step
-        names = (*contacted, *(step.scope or host for step in steps))
-        machines = [(name, seen) for name in names if name in self.unreported for seen in self.unreported.pop(name)]
-        # A report never arrives before its machine's identity, whichever result reaches the controller first.
-        for name, binding in {(report.claim.machine, report.claim.binding) for report in new_reports}:
-            machines += [(name, seen) for seen in self._identities.get(name, {}).values() if seen["binding"] == binding]
-        scopes = [scope for step in steps for scope in self.intent_scopes.pop((host, step.address), ())]
-        lost = self.disconnected.intersection((host, step.address) for step in steps) if self.disconnected else ()
-        self.disconnected.difference_update(lost)
-        confirmed = tuple(each for step in steps for each in self._confirmed.pop((host, step.address), ()))
-        notes = LedgerNotes(tuple(new_reports), tuple(machines), tuple(scopes), bool(lost), confirmed)
-        return notes if new_reports or machines or scopes or confirmed else None
+                step_reports = self.reports_of(host, step)
+                self._reported.update(hash(report.key) for report in step_reports)
+                new_reports += step_reports
+        machines = self._take_identities((*contacted, *(step.scope or host for step in steps)), new_reports)
+        tasks = [(host, step.address) for step in steps]
+        intent_scopes = tuple(scope for task in tasks for scope in self.intent_scopes.pop(task, ()))
+        confirmed = tuple(claim for task in tasks for claim in self._confirmed.pop(task, ()))
+        was_disconnected = not self.disconnected.isdisjoint(tasks)
+        self.disconnected.difference_update(tasks)
+        if not (new_reports or machines or intent_scopes or confirmed):
+            return None
+        return LedgerNotes(tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed)
+
+    def _take_identities(self, names: Sequence[str], reports: Sequence[Report]) -> list[tuple[str, dict[str, Any]]]:
+        """Return the identities to send, with their names: the unreported ones of `names`, and those of `reports`."""
+        to_send = [(name, identity) for name in names for identity in self.unreported.pop(name, ())]
+        # A report must never arrive before its machine's identity, whichever result reaches the controller first.
+        for name, binding in {(report.claim.machine, report.claim.binding) for report in reports}:
+            identities = self._identities.get(name, {}).values()
+            to_send += [(name, identity) for identity in identities if identity["binding"] == binding]
+        return to_send
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""
@@ -205,28 +232,31 @@ class LedgerView:
         from pyplay.planning.model.reports import reports_of  # noqa: PLC0415
 
         for report in reports_of(self.stack, host, step, codec, sources=self.sources, with_blobs=False):
-            key = hash(report.key)
-            fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
+            key_hash = hash(report.key)
+            if report.tainted or key_hash in self._reported:
+                return False
+            fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
             if _fingerprint(report.claim, report.resource.after) not in fingerprints:
                 return False
             self._confirmed.setdefault((host, step.address), []).append((report.key, report.claim.claimant))
         return True
 
-    def _index(self, scope: str) -> dict[int, tuple[int, ...]]:
+    def _fingerprints_in(self, scope: str) -> dict[int, tuple[int, ...]]:
         """Return the fingerprints of the reliable claims in `scope`, by the hash of the resource's key."""
-        if scope not in self._fingerprints:
-            record_of = cache(self.record_of)
-            self._fingerprints[scope] = {
-                hash(entry.key): tuple(
-                    _fingerprint(claim, entry.attributes)
-                    for claim in entry.claims
-                    # An endpoint keeps the claims of a replaced machine, so its successor must report them again.
-                    if claim.machine == scope or belongs_to(record_of(claim.machine), claim)
-                )
-                for entry in self._entries(scope)
-                if _is_reliable(entry)
-            }
-        return self._fingerprints[scope]
+        if scope in self._fingerprints:
+            return self._fingerprints[scope]
+        record_of = cache(self.record_of)
+
+        def is_current(claim: Claim) -> bool:
+            """A service keeps the claims of a machine that was replaced. Its successor must report them again."""
+            return claim.machine == scope or belongs_to(record_of(claim.machine), claim)
+
+        fingerprints: dict[int, tuple[int, ...]] = {}
+        for entry in filter(_is_reliable, self._entries(scope)):
+            claims = filter(is_current, entry.claims)
+            fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
+        self._fingerprints[scope] = fingerprints
+        return fingerprints
 
     def _entries(self, scope: str) -> list[LedgerEntry]:
         try:
@@ -243,18 +273,24 @@ class LedgerView:
         - The claimant last applied the resources with the arguments `args`.
         - The entries of the resources are still reliable.
         """
-        if machine not in self._claims:
-            index: defaultdict[tuple[str, ...], list[_RecordedCall]] = defaultdict(list)
-            self._claims[machine], arguments_of = index, cache(self.ledger.arguments)
-            for entry in self._entries(machine):
-                for claim, holds in _still_in_effect(entry):
-                    if claim.stack == self.stack and (stored := arguments_of(claim.arguments)) is not None:
-                        index[*claim.claimant, _path_in(stored)].append((stored, entry, claim, holds))
-        arguments, calls = portable_arguments(args), self._claims[machine].get((*claimant, _path_in(args)), ())
-        matching = [(entry, claim, holds) for stored, entry, claim, holds in calls if stored == arguments]
-        if not all(holds and _is_reliable(entry) for entry, _, holds in matching):
+        calls = self._calls_on(machine).get((*claimant, _path_in(args)), ())
+        args_as_stored = portable_arguments(args)
+        matching = [call for call in calls if call.args == args_as_stored]
+        if not all(call.is_in_effect and _is_reliable(call.entry) for call in matching):
             return ()
-        return tuple(_unchanged_resource(entry) for entry, claim, _ in matching if not claim.implied)
+        # A call that changes nothing does not report what it once made on the side, such as a parent directory.
+        return tuple(_unchanged_resource(call.entry) for call in matching if not call.claim.implied)
+
+    def _calls_on(self, machine: str) -> Mapping[tuple[str, ...], list[_RecordedCall]]:
+        """Return the stack's recorded calls on `machine`, by claimant and path."""
+        if machine not in self._calls:
+            calls = self._calls[machine] = defaultdict[tuple[str, ...], list[_RecordedCall]](list)
+            arguments_of = cache(self.ledger.arguments)
+            for entry in self._entries(machine):
+                for claim, is_in_effect in _still_in_effect(entry):
+                    if claim.stack == self.stack and (args := arguments_of(claim.arguments)) is not None:
+                        calls[*claim.claimant, _path_in(args)].append(_RecordedCall(args, entry, claim, is_in_effect))
+        return self._calls[machine]
 
 
 def _path_in(args: ModuleOptions) -> str:
@@ -269,13 +305,15 @@ def _is_reliable(entry: LedgerEntry) -> bool:
 
 def _still_in_effect(entry: LedgerEntry) -> Iterator[tuple[Claim, bool]]:
     """Yield each claim, and whether the recorded state still satisfies it and no later claim can have overridden it."""
-    later: defaultdict[str, set[str]] = defaultdict(set)  # by attribute: the arguments of the claims that watch it
+    exists = entry.attributes is not None
+    # By attribute, the later calls that set it. A call is known by the digest of its arguments.
+    later_calls: defaultdict[str, set[str]] = defaultdict(set)
     for claim in reversed(entry.claims):
         watched = {name.partition(":")[0] for name in claim.watched} - {"type"}  # setting `groups` undoes `groups:adm`
-        undone = any(not later[name] <= {claim.arguments} for name in watched)
-        yield claim, claim.present == (entry.attributes is not None) and not undone
+        is_overridden = any(call != claim.arguments for name in watched for call in later_calls[name])
+        yield claim, claim.present == exists and not is_overridden
         for name in claim.watched:
-            later[name].add(claim.arguments)
+            later_calls[name].add(claim.arguments)
 
 
 def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:

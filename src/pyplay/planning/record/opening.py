@@ -17,12 +17,7 @@ from pyplay.diagnostics.model import Diagnostic
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.location import (
-    default_stack,
-    ledger_key,
-    ledger_location,
-    root_of,
-)
+from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.projects import check_project
@@ -37,12 +32,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.moves import Move
     from pyplay.run.project import Project
 
-
-if TYPE_CHECKING:
-    from pyplay.ledger.moves import Move
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-_SAMPLE = 50  # entries
+_SAMPLE = 50  # how many encrypted values a key is tried on
 
 
 def uses_ledger(project: Project) -> bool:
@@ -63,18 +53,23 @@ def open_ledger(project: Project) -> Ledger:
     ledger = connect(location, project.request.workspace or settings.workspace, key)
     with ExitStack() as on_error:
         on_error.callback(ledger.close)
-        moves = _moves(project) if project.request.playbooks else ()
-        for move in moves:
-            if move.kind == "stack" and project.settings.ledger_url:
-                hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
-                check_project(ledger, move.old, project_of(project), hint)
-        view = ledger
-        if moves:
-            from pyplay.ledger.store.moved import MovedLedger  # noqa: PLC0415
-
-            view = MovedLedger(ledger, moves)
+        view = _with_moves(project, ledger)
         on_error.pop_all()
     return view
+
+
+def _with_moves(project: Project, ledger: Ledger) -> Ledger:
+    """Return `ledger` as it looks after the renames in the plays' `moved` keyword. Raises AuthorError."""
+    moves = _moves(project) if project.request.playbooks else ()
+    if not moves:
+        return ledger
+    for move in moves:
+        if move.kind == "stack" and project.settings.ledger_url:  # in a shared ledger, it may be another project's
+            hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
+            check_project(ledger, move.old, project_of(project), hint)
+    from pyplay.ledger.store.moved import MovedLedger  # noqa: PLC0415  # few playbooks have moves
+
+    return MovedLedger(ledger, moves)
 
 
 def _moves(project: Project) -> list[Move]:
@@ -88,8 +83,8 @@ def _moves(project: Project) -> list[Move]:
         from pyplay.ledger.moves import check_order, moves_of  # noqa: PLC0415
 
         for move in moves_of(raw_moves, origin):
-            in_use = {"host": project.inventory.hosts, "stack": (stack_of(project),)}.get(move.kind, ())
-            if move.old in in_use:
+            names_in_use = {"host": project.inventory.hosts, "stack": (stack_of(project),)}
+            if move.old in names_in_use.get(move.kind, ()):
                 message = f"the {move.kind} {move.old} has moved, but its name is still in use"
                 raise PlaybookError.of("bad-move", message, origin, help="remove the move, or use another name")
             if move not in moves:
@@ -100,7 +95,7 @@ def _moves(project: Project) -> list[Move]:
 
 def is_new_workspace(ledger: Ledger) -> bool:
     """Whether the next write creates a workspace that the user has named, perhaps by mistake."""
-    return ledger.workspace != "default" and not ledger.lineage()
+    return ledger.workspace != "default" and not ledger.lineage()  # a workspace gets that id with its first write
 
 
 def check_workspace(ledger: Ledger) -> None:
@@ -158,20 +153,25 @@ def key_problem(ledger: Ledger) -> Diagnostic | None:
 
     All who write to one workspace must use the same key: what one key has encrypted, another cannot revert.
     """
-    if not (scopes := ledger.scopes()):
+    if _has_right_key(ledger):
         return None
-    if (recorded := ledger.document(KEY, "").body) is not None:
-        is_same = recorded == _key_digest(ledger)
-    else:  # before schema 3, the key was not recorded; one that decrypts anything has been in use
-        digests = (entry.kept for scope in scopes for entry in ledger.entries(scope).values() if entry.kept)
-        blobs = [blob for digest in islice(digests, _SAMPLE) if (blob := ledger.blob(digest))]
-        is_same = not blobs or any(map(ledger.codec.can_decrypt, blobs))
     message = f"the ledger's workspace {ledger.workspace} was written with another key"
     hint = (
         f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}; "
         "if it is lost, run `pyplay ledger adopt-key`, which gives up the saved previous contents"
     )
-    return None if is_same else Diagnostic("ledger-key", message, help=hint)
+    return Diagnostic("ledger-key", message, help=hint)
+
+
+def _has_right_key(ledger: Ledger) -> bool:
+    if not (scopes := ledger.scopes()):  # any key will do for an empty workspace
+        return True
+    if (recorded := ledger.document(KEY, "").body) is not None:
+        return recorded == _key_digest(ledger)
+    # Before schema 3, the key was not recorded. One that decrypts any of the data kept for undoing has been in use.
+    digests = (entry.kept for scope in scopes for entry in ledger.entries(scope).values() if entry.kept)
+    blobs = [blob for digest in islice(digests, _SAMPLE) if (blob := ledger.blob(digest))]
+    return not blobs or any(map(ledger.codec.can_decrypt, blobs))
 
 
 def record_key(ledger: Ledger) -> None:
@@ -185,4 +185,5 @@ def record_key(ledger: Ledger) -> None:
 
 
 def _key_digest(ledger: Ledger) -> str:
+    """Return the keyed digest of a fixed text, which identifies the key without revealing it."""
     return ledger.codec.digest("the ledger's key", secret=True)

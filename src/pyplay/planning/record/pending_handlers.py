@@ -37,7 +37,10 @@ NOTIFY = "notify:"
 
 
 class PendingNotifications(PendingHandlers):
-    """Pending handlers, some of which are known only by the name that was notified."""
+    """Observes a run, and tracks its pending handlers, some of which are known only by the name that was notified.
+
+    The base class has them by host in `_pending`. Those that earlier runs have left are also in `_carried_over`.
+    """
 
     _batch: Batch
 
@@ -47,8 +50,9 @@ class PendingNotifications(PendingHandlers):
         self._observer.batch_made(batch)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Keep the handlers of a device's call that has broken off. No later probe can tell that it made a change."""
-        if result.in_doubt and result.uncommitted is not None:
+        """Keep the handlers of a network device's call that got no answer. No later check shows if it made a change."""
+        is_on_device = result.uncommitted is not None
+        if is_on_device and result.in_doubt:
             names = (name for step in steps_of(result) for name in step.notify)
             self.add_keys(result.host, notifications(names), task.address)
         super().result_received(iterator, task, result)
@@ -57,18 +61,23 @@ class PendingNotifications(PendingHandlers):
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
     ) -> None:
         """Replace the names that the play knows by their handlers, and notify those that are due."""
-        for host in filter(self._carried_over.get, hosts):
-            for key in [key for key in self._carried_over[host] if key.startswith(NOTIFY)]:
-                if found := self._batch.handlers.find(key.removeprefix(NOTIFY)):
-                    notifier = self._carried_over[host].pop(key)
-                    del self._pending[host][key]
-                    self.carry_over(host, dict.fromkeys(map(handler_key, found), notifier))
+        for host in hosts:
+            self._resolve_names(host)
         super().meta_reached(iterator, task, hosts, handlers)
+
+    def _resolve_names(self, host: str) -> None:
+        notified_keys = [key for key in self._carried_over.get(host, ()) if key.startswith(NOTIFY)]
+        for key in notified_keys:
+            if handlers := self._batch.handlers.find(key.removeprefix(NOTIFY)):
+                notifier = self._carried_over[host].pop(key)
+                del self._pending[host][key]
+                self.carry_over(host, {handler_key(handler): notifier for handler in handlers})
 
 
 def notifications(names: Iterable[str], address: str = "") -> dict[str, str]:
     """Return the pending handlers for the `names` that the task at `address` has notified."""
-    return dict.fromkeys((NOTIFY + name for name in names), name_digest(stable_address(address)))
+    notifier = name_digest(stable_address(address))
+    return {NOTIFY + name: notifier for name in names}
 
 
 def add_pending(ledger: Ledger, stack: str, added: Mapping[str, Mapping[str, str]]) -> None:
@@ -100,6 +109,7 @@ def write_pending(ledger: Ledger, stack: str, pending: Mapping[str, Mapping[str,
     def transaction() -> Transaction:
         prefix = name_digest(stack)
         documents = [replace(ledger.document(PENDING, prefix + host), body=dict(pending[host])) for host in pending]
+        # A document has a version only if it is stored.
         emptied = (document for document in documents if document.version and not document.body)
         return Transaction(put=[document for document in documents if document.body], remove=[*emptied])
 

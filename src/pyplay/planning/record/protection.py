@@ -42,22 +42,27 @@ class ProtectedError(AuthorError):
 class Protections:
     """The protected resources of one machine or remote service.
 
-    `planned_rules` holds the lifecycle rules that the tasks of `stack` have now. They override the rules that `entries`
-    record for that stack.
+    `entries` are the ledger's records. Each has a *claim* for every task that manages the resource, with the task's
+    lifecycle rules. `planned_rules` holds the rules that the tasks of `stack`, the current playbook, have now. They
+    override the recorded rules of that stack.
     """
 
     def __init__(
         self, entries: Mapping[Key, LedgerEntry], planned_rules: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
     ) -> None:
-        self._rules: dict[Key, tuple[Key, str]] = {}
+        self._rules: dict[Key, tuple[Key, str]] = {}  # the key as it may be shown, and where the rule was set
         self._by_other_stacks: set[Key] = set()
         for key in {**entries, **planned_rules}:
             entry = entries.get(key) or LedgerEntry(key=key)
-            recorded = [item.lifecycle for item in entry.claims if key not in planned_rules or item.stack != stack]
-            rule = next((item for item in (*planned_rules.get(key, ()), *recorded) if item.get(RULE)), None)
-            if rule is not None:
-                self._rules[key] = entry.shown, str(rule.get("place") or "an unknown place")
-                if any(item.stack != stack and item.lifecycle.get(RULE) for item in entry.claims):
+            of_other_stacks = [claim.lifecycle for claim in entry.claims if claim.stack != stack]
+            if key in planned_rules:
+                rule_sets = [*planned_rules[key], *of_other_stacks]
+            else:
+                rule_sets = [claim.lifecycle for claim in entry.claims]
+            protecting = next((rules for rules in rule_sets if rules.get(RULE)), None)
+            if protecting is not None:
+                self._rules[key] = entry.shown, str(protecting.get("place") or "an unknown place")
+                if any(rules.get(RULE) for rules in of_other_stacks):
                     self._by_other_stacks.add(key)
         self._paths = PathIndex((f"{key.identity}/", key) for key in self._rules)
 
@@ -70,6 +75,7 @@ class Protections:
         `attempt` describes the operation for the message, such as "prune would remove". If `whole` is true, the
         resources inside a directory count, too. If `lifts` is true, the stack's own rule for `key` does not count.
         """
+        # After "/" come the files in a directory, and after "#" the parts of a file, such as a line.
         prefixes = (key.identity + "/", key.identity + "#") if whole and kind_of(key.kind).is_container else ()
         inside = (other for prefix in prefixes for other in self._paths.starting_with(prefix) if other != key)
         is_protected = key in (self._by_other_stacks if lifts else self._rules)
@@ -98,9 +104,11 @@ def _becomes_link(resource: Resource) -> bool:
 
 def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, LedgerEntry]], stack: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that a task of `plan` removes or replaces."""
+    # Both are by machine or service. An attempt is a resource, and the phrase for what would destroy it.
     attempts: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
     planned_rules: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
-    for host, step in ((name, step) for name, planned in planned_hosts(plan) for step in planned.steps):
+    steps = ((host, step) for host, host_plan in planned_hosts(plan) for step in host_plan.steps)
+    for host, step in steps:
         for resource in step.resources:
             protects_new = step.lifecycle.get(RULE) and _becomes_link(resource)  # the rule is meant for the new link
             if RULE in step.lifecycle and resource.change is not Change.READ and not protects_new:
@@ -111,7 +119,8 @@ def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, LedgerEntry]],
                 attempts[key.scope].append((key, f"'{step.name}' at {step.place} would {verb}"))
     for scope, destroyed in attempts.items():
         protections = Protections(entries(scope), planned_rules[scope], stack)
-        yield from (error for key, attempt in destroyed for error in protections.against(key, attempt))
+        for key, attempt in destroyed:
+            yield from protections.against(key, attempt)
 
 
 def check_removals(
@@ -121,12 +130,14 @@ def check_removals(
     protections = Protections(entries, {}, "")
     verbs = {Disposition.REMOVE: "remove", Disposition.RESTORE: "revert", Disposition.FORGET: "forget"}
     for removal in removals:
-        if removal.disposition in verbs and not removal.is_spared and not removal.revoked:
-            whole = removal.disposition is Disposition.REMOVE and removal.rule.data
+        # With `destroy: false`, or if a user only loses some groups, the resource stays.
+        stays = removal.is_spared or removal.revoked
+        if removal.disposition in verbs and not stays:
+            whole = removal.disposition is Disposition.REMOVE and removal.rule.data  # it goes with all that it holds
             yield from protections.against(removal.key, f"{command} would {verbs[removal.disposition]}", whole=whole)
 
 
 def refuse(errors: Iterable[Diagnostic]) -> None:
     """Raise ProtectedError if there are `errors`."""
-    if listed := list(dict.fromkeys(errors)):
-        raise ProtectedError(listed[:_MAX_SHOWN])
+    if distinct := list(dict.fromkeys(errors)):
+        raise ProtectedError(distinct[:_MAX_SHOWN])

@@ -28,26 +28,30 @@ STATE_READERS = "pyplay.remote.module_utils.resources."
 FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
 """The parts that `examination` imports only when the call is about to change something."""
 
-# The result keys of a host's report.
+# The result keys of a host's report. `Finding` describes them.
 RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
 # The values that RESOURCES may have instead of a list.
-AS_APPROVED, NOT_RUN = "as approved", "not run"
+AS_APPROVED = "as approved"  # the resources are as the plan has them
+NOT_RUN = "not run"  # the call would change something, and must be sent again with the code that reports resources
 
 IDS = "_ids"
 """The pseudo-argument that records which cloud resources a call has managed. A repeated call acts on no others."""
 CANDIDATES = "_candidates"
 """The pseudo-argument with the recorded `ids` that a task should keep, and those that other tasks have `taken`."""
 CERTAIN = "_ansible_certain"
-"""The key of a probe's result that holds the path of a value which the real call will return, too."""
+"""The key of a check-mode result that holds the path of a value which the real call will return, too."""
 OBSERVE = "_ansible_observe"
+"""The pseudo-argument that lists the resources to read. See `observing_call`."""
 EACH = "_each"
 """The result key that answers `Terms.each`: for each call its entries, or None unless it would change nothing."""
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
+"""Takes the resources that a host has reported and the call's result. Returns the valid resources, or raises."""
 
 
 def readers_of(kinds: Iterable[str] = SURVEYS) -> tuple[str, ...]:
     """Return the parts with which a host reads or undoes resources of these `kinds` without their modules."""
-    return tuple(sorted({STATE_READERS + SURVEYS[kind].partition(".")[0] for kind in kinds if kind in SURVEYS}))
+    classes = (SURVEYS[kind] for kind in kinds if kind in SURVEYS)  # each as "module.Class"
+    return tuple(sorted({STATE_READERS + name.partition(".")[0] for name in classes}))
 
 
 def take_marks(result: Result) -> dict[str, str]:
@@ -55,9 +59,10 @@ def take_marks(result: Result) -> dict[str, str]:
 
     Only digests are kept, because machine-id(5) advises against storing the id itself.
     """
-    sent = result.pop(MACHINE, None)
-    pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
-    return {name: digest_of(name, mark) for name, mark in pairs}
+    marks = result.pop(MACHINE, None)
+    if not is_list(marks):
+        return {}
+    return {name: digest_of(name, mark) for name, mark in zip(("id", "host_key"), marks, strict=False)}
 
 
 def observing_call(
@@ -71,7 +76,8 @@ def observing_call(
     A path's `read_options` may have `content: False`, which saves reading the file, and the `inventory` of a directory.
     The host then reports in `contents` what was added to it.
     """
-    return "ansible.builtin.ping", {OBSERVE: [[*key, read_options[key] if read_options else {}] for key in ids]}
+    requests: list[Any] = [[*resource_id, read_options[resource_id] if read_options else {}] for resource_id in ids]
+    return "ansible.builtin.ping", {OBSERVE: requests}  # `ping` only carries the code that reads them
 
 
 @dataclass(frozen=True, slots=True)

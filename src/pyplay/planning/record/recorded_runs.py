@@ -17,7 +17,6 @@ from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.projects import record_project
-from pyplay.ledger.store.sql import Ledger
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.git import git_of
 from pyplay.planning.record.hosts import review_machines, settle_intents
@@ -55,8 +54,9 @@ if TYPE_CHECKING:
 class Recording:
     """The ledger's record of one run.
 
-    `run` is the run's name. `recorder` observes the engine and records the results. `basis` is that of a saved
-    plan, which may be applied in another directory.
+    `run` is the run's name, and `stack` the ledger's name for its playbook. `recorder` observes the engine and records
+    the results. `basis` says from which project, checkout and inventory sources a plan was made. Those are recorded
+    instead of the current ones, since a saved plan may be applied in another directory.
     """
 
     def __init__(
@@ -70,12 +70,13 @@ class Recording:
         basis: Basis | None = None,
     ) -> None:
         ledger.codec.digest(None, secret=True)  # fail on an unavailable key before a host is changed
-        owner = basis.project if basis else ""
         self._sources = sources_of(project) if basis is None or basis.sources is None else basis.sources
         origin = origin_of_run(project.settings, project.request)
-        self._document = new_run(stack, operation, project.run_id, **origin | ({"project": owner} if owner else {}))
+        if basis and basis.project:
+            origin = origin | {"project": basis.project}
+        self._document = new_run(stack, operation, project.run_id, **origin)
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
-        self.planned_serial = basis.serial if basis else 0
+        self.planned_serial = basis.serial if basis else 0  # the ledger's count of writes when the plan was made
         self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
         self.recorder = LedgerRecorder(
             LedgerView(ledger, stack, records=True, run=self.run, sources=sources_digest(self._sources)),
@@ -93,7 +94,10 @@ class Recording:
         record_sources(self.ledger, self._sources)
 
     def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
-        """Record that the run, which has begun, wants all claims of `hosts` but the `unwanted` ones."""
+        """Record that the run, which has begun, wants all that is recorded for `hosts`, except for `unwanted`.
+
+        An older plan or checkout then cannot prune those resources (see `last_wanted`).
+        """
         update(self.ledger, lambda: Transaction(put=[self._wanted(hosts, unwanted)]))
 
     def _wanted(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> Document:
@@ -107,7 +111,8 @@ class Recording:
         """
         document = self.ledger.document(RUN, self.run)
         ending = {"ended": now(), "seen": self.recorder.seen, "changed": self.recorder.changed}
-        ended, hosts = replace(document, body={**(document.body or {}), **ending}), self.recorder.seen
+        ended = replace(document, body={**(document.body or {}), **ending})
+        hosts = self.recorder.seen.keys()
         update(self.ledger, lambda: Transaction(put=[ended, self._wanted(hosts)] if wants_all else [ended]))
 
 

@@ -23,7 +23,7 @@ from pyplay.planning.record.pending_handlers import add_pending, notifications
 from pyplay.planning.record.state_reader import MachineState, StateReader
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Mapping
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import DirectAccess, DirectCall
@@ -47,22 +47,35 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
     Only the intents that concern `hosts` or belong to `stack` are resolved. An intent stays open if its apply is still
     running or its machine is unreachable.
     """
-    documents, selected_hosts = ledger.documents(INTENT), set(hosts)
-    busy = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
-    # machine → scope → the runs that left intents there
-    runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
-    for document in (candidate for candidate in documents if scope_lock(candidate.name) not in busy):
-        for intent in intents.read(ledger, document):
-            claim = intent.entry.claims[0]
-            if claim.stack == stack or not selected_hosts.isdisjoint((claim.host, claim.machine, document.name)):
-                runs[claim.machine][document.name].add(intent.entry.run)
+    runs = _interrupted_runs(ledger, set(hosts), stack)
     direct_calls: dict[str, DirectCall] = {}
-    for machine, scopes in runs.items():
-        reader = StateReader(ledger, machine, list(scopes), of_intents=True)
+    for machine, runs_by_scope in runs.items():
+        reader = StateReader(ledger, machine, list(runs_by_scope), of_intents=True)
         direct_calls[machine] = reader if project.inventory.get_host(machine) else partial(_briefly, reader)
-    for machine, answer in call_hosts(project, ledger, direct_calls).items():
-        for scope, names in runs[machine].items():
-            if isinstance(answer, MachineState):
-                for claim in intents.notifying_claims(ledger, scope, answer.observed, names):
-                    add_pending(ledger, claim.stack, {claim.host: notifications(claim.notify, claim.address)})
-                intents.settle(ledger, scope, answer.observed, names)
+    for machine, state in call_hosts(project, ledger, direct_calls).items():
+        if not isinstance(state, MachineState):  # the machine could not be read
+            continue
+        for scope, run_names in runs[machine].items():
+            # The handlers come first, since only the intents know of them.
+            for claim in intents.notifying_claims(ledger, scope, state.observed, run_names):
+                add_pending(ledger, claim.stack, {claim.host: notifications(claim.notify, claim.address)})
+            intents.settle(ledger, scope, state.observed, run_names)
+
+
+def _interrupted_runs(ledger: Ledger, hosts: set[str], stack: str | None) -> Mapping[str, Mapping[str, set[str]]]:
+    """Return the names of the runs that have left intents, by the machine that made the call, and then by scope.
+
+    The *scope* is where the resource is: that machine itself, or a service such as a cloud account.
+    """
+    documents = ledger.documents(INTENT)
+    busy_locks = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
+    runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
+    for document in documents:
+        scope = document.name
+        if scope_lock(scope) in busy_locks:
+            continue
+        for intent in intents.read(ledger, document):
+            claim = intent.entry.claims[0]  # describes the task that announced the change
+            if claim.stack == stack or hosts & {claim.host, claim.machine, scope}:
+                runs[claim.machine][scope].add(intent.entry.run)
+    return runs

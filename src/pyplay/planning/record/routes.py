@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.templating.scope import Scope
     from pyplay.templating.secrets import SecretTexts
 
-_USER_NAMES = frozenset({"ansible_user", "ansible_ssh_user"})
+_USER_VARIABLES = frozenset({"ansible_user", "ansible_ssh_user"})
 
 
 def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None, scope: Scope) -> dict[str, Any]:
@@ -36,14 +36,15 @@ def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | 
     `scope` holds the task's variables. If the playbook sets the login user there, that user is stored. Otherwise the
     inventory's user, who may have more rights, would act on what this user has reported.
     """
-    user_names = scope.set_by_playbook(_USER_NAMES) if isinstance(scope, VariableScope) else ()
-    has_keywords = task.connection or task.remote_user or task.port or task.vars or user_names
+    user_variables = scope.set_by_playbook(_USER_VARIABLES) if isinstance(scope, VariableScope) else ()
+    has_keywords = task.connection or task.remote_user or task.port or task.vars or user_variables
     if not (become or has_keywords or connection.kind == "local"):
-        return {"ansible_become": False}
+        return {"ansible_become": False}  # a shortcut for the usual task
+    sets_user = task.remote_user or "ansible_user" in task.vars or user_variables
     route = {
         "ansible_connection": connection.kind if task.connection or connection.kind == "local" else None,
-        "ansible_user": connection.user if task.remote_user or "ansible_user" in task.vars or user_names else None,
-        "ansible_ssh_user": connection.user if "ansible_ssh_user" in user_names else None,
+        "ansible_user": connection.user if sets_user else None,
+        "ansible_ssh_user": connection.user if "ansible_ssh_user" in user_variables else None,
         "ansible_port": connection.port if task.port else None,
         "ansible_become_method": become and become.method,
         "ansible_become_user": become and become.user,
@@ -77,6 +78,7 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
 
 
 def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:
+    """Return the variables that are set. Strings from YAML become plain ones, without their origin."""
     return {name: str.__str__(value) if isinstance(value, str) else value for name, value in variables.items() if value}
 
 
@@ -93,13 +95,19 @@ def machine_identity_of(peer: Peer, marks: Mapping[str, str]) -> JsonObject:
 @lru_cache(4096)
 def _machine_identity(peer: Peer, machine_id: str, quoted_key: str) -> JsonObject:
     options, key = peer
-    anchors = [anchor_of(options), *([digest_of("fingerprint", key.fingerprint)] if key else ())]
+    anchors = [anchor_of(options)]
+    if key:
+        anchors.append(digest_of("fingerprint", key.fingerprint))
+    best_anchor = anchors[-1]
     return {
+        # What the machine says about itself, and so could forge.
         "id": machine_id,
         "host_key": quoted_key,
+        # What the connection shows.
         "anchors": anchors,
-        "binding": binding_of(anchors[-1], machine_id),
+        "binding": binding_of(best_anchor, machine_id),  # stored with all that the machine reports
         "checked": bool(key and key.is_checked),
+        # For the comparison with an older record, which has no anchors.
         "proved_key": digest_of("host_key", key.text) if key else "",
         "address": route_anchor(options.address, str(options.port or 22)),
     }

@@ -32,9 +32,10 @@ _DESCRIPTIVE_OPTIONS = frozenset({
     "path", "dest", "name", "pkg", "package", "state", "mode", "owner", "group", "groups", "user", "uid", "gid", "home",
     "shell", "enabled", "version", "_name",
 })  # fmt: skip
-_CONTENT_OPTIONS = ("checksum", "_size")
+_CONTENT_OPTIONS = ("checksum", "_size")  # they are computed from the content of a file
 _SECRET_NAME = re.compile(r"pass|secret|token|credential|(api|private|access)_?key|auth|header", re.IGNORECASE)
 _CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
+# A part of a file is named `PATH#SELECTOR`. These selectors hold a digest of the task's text.
 _LINE_DIGEST = re.compile(r"#(line|edit):")
 
 
@@ -71,17 +72,25 @@ class Secrecy:
             or (name in secret_names and not isinstance(value, bool))
             or not self._is_plain(name, value, content, declares=declared is not None)
         )
-        values = [text for name in secret_names if "update" not in name for text in _texts(call.args[name]) if text]
-        resources = tuple(self._mark_resource(each, values, encrypted=bool(encrypted)) for each in call.resources)
-        if (encrypted or not self._shows_diff) and any(each.changes and _has_text(each) for each in resources):
-            text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
-            is_hidden = self._private or not self._shows_diff or holds_secret([call.args, text], self._secrets)
-            marker = SECRET_TEXT if is_hidden else PLAIN_TEXT
-            resources = tuple(
-                replace(each, secret=tuple(sorted({*each.secret, marker}))) if _has_text(each) else each
-                for each in resources
-            )
-        return replace(call, secret=encrypted, resources=resources)
+        secret_values: list[str] = []
+        for name in secret_names:
+            if "update" not in name:  # the "always" of `update_password` is no secret
+                secret_values += filter(None, _texts(call.args[name]))
+        resources = [self._mark_resource(each, secret_values, encrypted=bool(encrypted)) for each in call.resources]
+        changes_text = any(resource.changes and _has_text(resource) for resource in resources)
+        if changes_text and (encrypted or not self._shows_diff):
+            marker = self._text_marker(call, content)
+            resources = [_with_marker(each, marker) if _has_text(each) else each for each in resources]
+        return replace(call, secret=encrypted, resources=tuple(resources))
+
+    def _text_marker(self, call: Call, content: bytes | str | None) -> str:
+        """Return the marker that says whether the text which `call` writes to a file may be shown later.
+
+        Most arguments are encrypted only as a precaution, so that alone does not tell.
+        """
+        text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
+        is_hidden = self._private or not self._shows_diff or holds_secret([call.args, text], self._secrets)
+        return SECRET_TEXT if is_hidden else PLAIN_TEXT
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
         """Whether the argument `name` may be stored unencrypted.
@@ -91,10 +100,10 @@ class Secrecy:
         if value is None or isinstance(value, bool):
             return True
         if content is not None and name in _CONTENT_OPTIONS:
-            return isinstance(content, str) or self._is_literal("content")
-        return (name in _DESCRIPTIVE_OPTIONS or (declares and self._is_literal(name))) and not holds_secret(
-            value, self._secrets
-        )
+            is_copied_unchanged = isinstance(content, str)
+            return is_copied_unchanged or self._is_literal("content")
+        is_exception = name in _DESCRIPTIVE_OPTIONS or (declares and self._is_literal(name))
+        return is_exception and not holds_secret(value, self._secrets)
 
     def _is_literal(self, name: str) -> bool:
         return name in self._raw_args and _is_literal(self._raw_args[name])
@@ -107,10 +116,12 @@ class Secrecy:
         """
 
         def reveals_secret(value: Any) -> bool:
-            return holds_secret(value, self._secrets) or any(each in text for each in values for text in _texts(value))
+            if holds_secret(value, self._secrets):
+                return True
+            return any(secret in text for secret in values for text in _texts(value))
 
         before, after, identity = resource.before or {}, resource.after or {}, resource.id.identity
-        names = set(kind_of(resource.id.kind).secret)
+        names = set(kind_of(resource.id.kind).secret)  # the attributes that are always secret for this kind
         if self._private:
             names |= {*before, *after} - {"type"}
         elif reveals_secret([*before.values(), *after.values()]):
@@ -118,9 +129,9 @@ class Secrecy:
         if encrypted:
             names |= set(DIGESTS)
         if reveals_secret([identity, *resource.needs]) or (self._private and not self._has_literal_name(identity)):
-            names.add(IDENTITY)
+            names.add(IDENTITY)  # the resource's whole name is secret
         elif (encrypted and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
-            names.add(SELECTOR)
+            names.add(SELECTOR)  # only what follows the "#" is
         return replace(resource, secret=tuple(sorted(names))) if names else resource
 
     def _has_literal_name(self, identity: str) -> bool:
@@ -129,11 +140,17 @@ class Secrecy:
         return any(self._is_literal(option) and self._raw_args[option] == name for option in ("path", "dest", "name"))
 
 
+def _with_marker(resource: Resource, marker: str) -> Resource:
+    return replace(resource, secret=tuple(sorted({*resource.secret, marker})))
+
+
 def _has_text(resource: Resource) -> bool:
-    return any(not {"content", FILE_CONTENT}.isdisjoint(side or ()) for side in (resource.before, resource.after))
+    """Whether `resource` has content before or after its call, as a file or a part of one does."""
+    return any("content" in state or FILE_CONTENT in state for state in (resource.before, resource.after) if state)
 
 
 def _is_literal(value: Any) -> bool:
+    """Whether an unrendered `value` stands in the playbook in clear, with no template or vault text in it."""
     if is_map(value):
         return all(map(_is_literal, value.values()))
     if is_list(value):
@@ -142,6 +159,7 @@ def _is_literal(value: Any) -> bool:
 
 
 def _texts(value: Any) -> Iterator[str]:
+    """Yield all keys and scalars in `value` as strings, apart from booleans and None."""
     if isinstance(value, str):
         yield value
     elif is_map(value):

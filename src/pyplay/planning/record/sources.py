@@ -35,7 +35,8 @@ def sources_of(project: Project) -> tuple[str, ...]:
         if source.startswith(("/dev/fd/", "/proc/")):
             return "(a pipe)"
         relative = os.path.relpath(source, root)
-        return source if relative.startswith("../../") else relative
+        is_far_outside = relative.startswith("../../")
+        return source if is_far_outside else relative
 
     read = {source for source, was_read in project.inventory.parsed.items() if was_read}
     return tuple(sorted(set(map(name_of, read - project.inventory.empty))))
@@ -51,7 +52,8 @@ def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
 
     def transaction() -> Transaction:
         document = ledger.document(SOURCES, sources_digest(sources))
-        return Transaction(put=[] if document.version else [replace(document, body=list(sources))])
+        is_stored = bool(document.version)
+        return Transaction(put=[] if is_stored else [replace(document, body=list(sources))])
 
     update(ledger, transaction)
 
@@ -62,10 +64,11 @@ def missing_sources(project: Project, ledger: Ledger, digest: str, was_deleted: 
     `was_deleted` says whether a source was deleted on purpose.
     """
     for source, was_read in project.inventory.parsed.items():
-        if lack := project.inventory.incomplete.get(source, "" if was_read else "could not be read"):
-            return f"the inventory source {Path(source).name} {lack}"
-    if not digest:
+        if problem := project.inventory.incomplete.get(source, "" if was_read else "could not be read"):
+            return f"the inventory source {Path(source).name} {problem}"
+    if not digest:  # the sources were not recorded
         return ""
-    unused = set[str](ledger.document(SOURCES, digest).body or ()).difference(sources_of(project))
+    recorded = set[str](ledger.document(SOURCES, digest).body or ())
+    unused = recorded.difference(sources_of(project))
     missing = sorted(source for source in unused if not was_deleted(source))
     return f"it was applied with the inventory source {missing[0]}, which is not in use or empty" if missing else ""

@@ -78,7 +78,8 @@ class _LoggedTask(ReadLog):
     def __init__(self, run: RunnableTask, task: Task) -> None:
         super().__init__()
         self._run, self._task = run, task
-        self._false_conditions, self._lists = set[Part](), set[Part]()
+        self._false_conditions = set[Part]()
+        self._lists = set[Part]()  # the options whose value is a list
         self._item_keys: frozenset[str] | None = None
 
     def skipped(self) -> TaskResult | None:
@@ -108,11 +109,12 @@ class _LoggedTask(ReadLog):
 
         For a loop with a label, also note the keys that its items would have without it.
         """
-        if part[0] == "when" and not value.holds:
+        keyword, loop_control = part[0], self._task.loop_control
+        if keyword == "when" and not value.holds:
             self._false_conditions.add(part)
-        elif part[0] == "option" and is_list(value):
+        elif keyword == "option" and is_list(value):
             self._lists.add(part)
-        elif part[0] == "loop" and self._task.loop_control and self._task.loop_control.label is not None:
+        elif keyword == "loop" and loop_control and loop_control.label is not None:
             self._item_keys = frozenset(loop_key(item) for item in value if not isinstance(item, Placeholder))
 
     def _with_reads(self, result: TaskResult) -> TaskResult:
@@ -122,19 +124,23 @@ class _LoggedTask(ReadLog):
         return replace(result, attachments=(result.attachments or Attachments())._replace(reads=reads))
 
     def _summary(self, result: TaskResult) -> TaskReads:
-        by_field = defaultdict[str, set[Read]](set, deciding=set(self._loaded_files(result)))
+        """Sort the logged reads into the fields of `TaskReads`."""
+        by_field = defaultdict[str, set[Read]](set)
+        by_field["deciding"].update(self._loaded_files(result))
         conditions = set[tuple[str, Read]]()
         # If one condition skips the whole task, it does not matter what the others, or the loop, have read.
-        is_off = result.skipped and "false_condition" in result.result
+        is_skipped_whole = result.skipped and "false_condition" in result.result
         for part, logged in self.parts.items():
-            if not logged or part[0] in _RESULT_CONDITIONS:
+            keyword = part[0]
+            if not logged or keyword in _RESULT_CONDITIONS:
                 continue
-            reads = set(map(_as_in_condition, logged)) if part[0] == "when" else logged
-            if part[0] == "when":
+            reads = logged
+            if keyword == "when":
+                reads = set(map(_as_in_condition, logged))
                 conditions.update((_digest(part), read) for read in reads)
             if part in self._false_conditions:
                 by_field["deciding"] |= reads
-            elif not is_off:
+            elif not is_skipped_whole:
                 by_field[self._field_of(part, is_loop=result.looped)] |= reads
         return TaskReads(
             deciding=frozenset(by_field["deciding"]),
@@ -150,23 +156,27 @@ class _LoggedTask(ReadLog):
         traits = traits_of(self._task.resolved_action)
         if traits.layer in ("set_facts", "include_vars") or traits.regroups:
             return "deciding"  # for the tasks that read its variables or groups
-        if part[0] == "when":
+        keyword = part[0]
+        if keyword == "when":
             return ""  # a condition that holds leaves nothing out
-        if part[0] != "option" or part in self._lists or self._task.kind in INCLUDES:
+        if keyword != "option" or part in self._lists or self._task.kind in INCLUDES:
             return "deciding"  # a loop, a list or an included file says how many resources there are
+        _, option = part
         # The name of an archive or patch is part of its identity.
-        if part[1] in _NAMING_OPTIONS or (part[1] == "src" and traits.name in ("unarchive", "patch", "synchronize")):
-            return "item_names" if is_loop else "deciding"
-        return "" if part[1] in _CONTENT_OPTIONS else "options"
+        if option in _NAMING_OPTIONS or (option == "src" and traits.name in ("unarchive", "patch", "synchronize")):
+            return "item_names" if is_loop else "deciding"  # an item's name cannot be why another item is missing
+        return "" if option in _CONTENT_OPTIONS else "options"
 
     def _loaded_files(self, result: TaskResult) -> Iterator[Read]:
         """Yield the files that `include_vars` has found in a directory. It does not fail if one of them is gone."""
         if traits_of(self._task.resolved_action).layer != "include_vars" or "dir" not in self._task.args:
             return
-        name = str.__str__(str(self._task.args["dir"]))
-        for each in result.result.get("results", [result.result]):
-            paths = each.get("ansible_included_var_files")
-            yield from (Read(read_log.DIRECTORY, name, path) for path in ([*paths, ""] if is_list(paths) else ()))
+        directory = str.__str__(str(self._task.args["dir"]))
+        for item_result in result.result.get("results", [result.result]):
+            paths = item_result.get("ansible_included_var_files")
+            if is_list(paths):
+                yield from (Read(read_log.DIRECTORY, directory, path) for path in paths)
+                yield Read(read_log.DIRECTORY, directory)  # so that an empty directory is logged, too
 
 
 def _as_in_condition(read: Read) -> Read:
@@ -178,4 +188,6 @@ def _as_in_condition(read: Read) -> Read:
 
 def _digest(condition: Part) -> str:
     """Return a short name for the text of `condition`, which is the same in every run."""
-    return f"{zlib.crc32(ascii(str.__str__(condition[1])).encode()):08x}"
+    _, text = condition
+    checksum = zlib.crc32(ascii(str.__str__(text)).encode())
+    return f"{checksum:08x}"

@@ -1,8 +1,8 @@
 """What a plan can tell about a task from its action and arguments alone, without contacting its host.
 
-A plan does not run commands, and cannot probe a task whose condition is unknown. It must still know what such a task
+A plan does not run commands, and cannot try a task whose condition is unknown. It must still know what such a task
 may do to later ones. A `stat` changes nothing, a `copy` at most its `dest`, and a `shell` anything. The answers come
-from `playbook.action_table`.
+from the action's *traits* in `playbook.action_table`. Their `name` is empty unless the action is built in.
 """
 
 from __future__ import annotations
@@ -28,19 +28,21 @@ def is_read(task: Task) -> bool:
     """Whether `task` only reads. By convention, that includes all modules whose names end in `_info` or `_facts`."""
     traits = traits_of(task.resolved_action)
     if traits.reads:
-        return not traits.writes_here
+        return not traits.writes_here  # `fetch` reads on the host, but writes on the controller
     return traits.shown == "facts" or traits.name == "ping" or task.resolved_action.endswith(("_info", "_facts"))
 
 
 def always_runs(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command without `creates` or `removes`."""
-    return traits_of(task.resolved_action).text == "command" and "creates" not in args and "removes" not in args
+    is_command = traits_of(task.resolved_action).text == "command"
+    return is_command and "creates" not in args and "removes" not in args
 
 
 def is_bare_command(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command line without any option that a host could reject."""
     line = args.get("_raw_params") or args.get("cmd")
-    return traits_of(task.resolved_action).ahead == "command" and len(args) == 1 and bool(line)
+    calls_command_module = traits_of(task.resolved_action).ahead == "command"
+    return calls_command_module and len(args) == 1 and bool(line)
 
 
 def is_really_skipped(task: Task, args: ModuleOptions) -> bool:
@@ -61,26 +63,28 @@ def is_harmless(task: Task, args: ModuleOptions) -> bool:
     if traits.name == "uri" and "dest" not in args:
         method = args.get("method", "GET")
         return never_changed(task) or (isinstance(method, str) and method.upper() in ("GET", "HEAD", "OPTIONS"))
-    return never_changed(task) and (traits.text == "command" or not traits.name)
+    is_command_or_third_party = traits.text == "command" or not traits.name
+    return is_command_or_third_party and never_changed(task)
 
 
 def is_temporary(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` creates a temporary path, or changes only such a path or files below it."""
-    row = traits_of(task.resolved_action)
-    if not row.writes_one_file:
-        return row.name == "tempfile"
-    paths = [args[option] for option in row.makes or () if option in args]
-    is_link = row.name == "file" and "src" in args  # its mode and owner are those of another file
+    traits = traits_of(task.resolved_action)
+    if not traits.writes_one_file:
+        return traits.name == "tempfile"
+    paths = _created_paths(task, args)
+    is_link = traits.name == "file" and "src" in args  # its mode and owner are those of another file
     return bool(paths) and not is_link and all(map(_is_temporary_path, paths))
 
 
 def is_temporary_step(step: Step) -> bool:
     """Whether `step`, which a plan calls harmless, is one of a module that writes files, such as temporary ones."""
-    row = traits_of(step.action)
-    return (row.writes_one_file or row.name == "tempfile") and step.verdict is not Verdict.READ
+    traits = traits_of(step.action)
+    return (traits.writes_one_file or traits.name == "tempfile") and step.verdict is not Verdict.READ
 
 
 def _is_temporary_path(value: Any) -> bool:
+    """Whether `value` is the path that `tempfile` will return, or is sure to lie below it."""
     if not isinstance(value, Unknown):
         return False
     first, *rest = value.text.split("/")
@@ -89,13 +93,17 @@ def _is_temporary_path(value: Any) -> bool:
 
 def fact_names(task: Task, args: ModuleOptions) -> tuple[str, ...]:
     """Return the facts that `task` sets, as far as that is known without running it."""
-    row, database = traits_of(task.resolved_action), args.get("database")
-    return (f"getent_{database}",) if row.name == "getent" and isinstance(database, str) else row.sure_facts
+    traits, database = traits_of(task.resolved_action), args.get("database")
+    if traits.name == "getent" and isinstance(database, str):
+        return (f"getent_{database}",)
+    return traits.sure_facts
 
 
 def paths_in(args: ModuleOptions) -> list[str]:
     """Return the absolute paths among the arguments."""
-    values = [member for value in args.values() for member in (value if is_list(value) else (value,))]
+    values: list[Any] = []
+    for value in args.values():
+        values += value if is_list(value) else [value]
     return [posixpath.normpath(value) for value in values if _is_path(value)]
 
 
@@ -104,28 +112,38 @@ def interfering_task(task: Task, args: ModuleOptions, forecast: Forecast) -> str
 
     This is used for tasks that report no resources. `forecast` holds the predicted effects of the earlier tasks.
     """
-    row = traits_of(task.resolved_action)
-    if not row.name:  # a third-party module may read anything
+    traits = traits_of(task.resolved_action)
+    if not traits.name:  # a third-party module may read anything
         return forecast.first
-    kinds = [name for name in row.inspects if not name.startswith("/")]
-    trees = [name for name in row.inspects if name.startswith("/")]
+    # What the module reads although no option names it: `getent` reads the kind "user" and the tree /etc/.
+    kinds = [name for name in traits.inspects if not name.startswith("/")]
+    trees = [name for name in traits.inspects if name.startswith("/")]
     if any(isinstance(value, str) and value.startswith("~") for value in args.values()):
-        kinds.append("user")
+        kinds.append("user")  # where `~app` leads depends on that user's home
     paths = (*trees, *map(_tree_of, paths_in(args)))
     return forecast.changes_kind(*kinds) or first_cause(map(forecast.writes, paths))
 
 
 def possible_effect(task: Task, args: ModuleOptions) -> Effect:
     """Return the worst-case effect of `task` on its machine."""
-    paths = [args[option] for option in traits_of(task.resolved_action).makes or () if option in args]
+    paths = _created_paths(task, args)
     if paths and all(map(_is_path, paths)):
-        return Effect(task=task.label, paths=tuple(posixpath.normpath(path) + "/" for path in paths))
-    return Effect(task=task.label, marks=(OPAQUE,))
+        trees = tuple(posixpath.normpath(path) + "/" for path in paths)  # the "/" includes all that is below
+        return Effect(task=task.label, paths=trees)
+    return Effect(task=task.label, marks=(OPAQUE,))  # anything may change
+
+
+def _created_paths(task: Task, args: ModuleOptions) -> list[Any]:
+    """Return the values of the options, such as `dest`, that name the only paths which `task` can create."""
+    options = traits_of(task.resolved_action).makes or ()
+    return [args[option] for option in options if option in args]
 
 
 def _tree_of(pattern: str) -> str:
     """Return the directory that contains every match of `pattern`: `/etc/` for `/etc/*.conf`."""
-    return (posixpath.dirname(pattern.partition("*")[0]) if "*" in pattern else pattern).rstrip("/") + "/"
+    before_star, star, _ = pattern.partition("*")
+    directory = posixpath.dirname(before_star) if star else pattern
+    return directory.rstrip("/") + "/"
 
 
 def _is_path(value: Any) -> bool:
