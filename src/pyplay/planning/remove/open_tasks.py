@@ -146,7 +146,7 @@ class OpenTasks:
         doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._included: dict[Task, list[_IncludedTask]] = {}
         self._by_host: dict[str, list[OpenTask]] = {}
-        self._stand_ins: dict[tuple[Task, str], list[OpenTask]] = {}
+        self._stand_ins: dict[_Candidate, list[OpenTask]] = {}
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._gaps: dict[Evaluation, str] = {}
         self._name_gaps: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
@@ -272,15 +272,16 @@ class OpenTasks:
 
     def stand_ins(self, host: str) -> Iterator[OpenTask]:
         """Yield a stand-in for each task that is open on `host`, and for the tasks that it may include."""
-        for task, gap, has_run in self._candidates(host):
+        for candidate in self._candidates(host):
+            task, gap, has_run = candidate
             if not gap:
                 continue
             if has_run and task.loop is None and task.kind in _INCLUDES:
                 yield OpenTask(_stand_in(task), gap, is_unread=True, is_settled_inside=True)
                 continue
-            if (task, gap) not in self._stand_ins:
-                self._stand_ins[task, gap] = list(self._new_stand_ins(task, gap, has_run=has_run))
-            yield from self._stand_ins[task, gap]
+            if candidate not in self._stand_ins:
+                self._stand_ins[candidate] = list(self._new_stand_ins(task, gap, has_run=has_run))
+            yield from self._stand_ins[candidate]
 
     def _new_stand_ins(self, task: Task, gap: str, *, has_run: bool) -> Iterator[OpenTask]:
         if task in self._loaded.handlers:
