@@ -7,6 +7,8 @@ the plan.
 
 A step is not *settled* if an earlier task may affect what the plan saw for it. Its state before the change may then
 differ, so only the known values of its outcome must match.
+
+Before a change, its *intents* are written to the ledger, so that a crash cannot leave the change unrecorded.
 """
 
 from __future__ import annotations
@@ -147,6 +149,7 @@ class AppliedItem:
         return ended
 
     def _steps(self) -> tuple[Step, ...]:
+        """Return the steps that tell the controller what the item has done."""
         # The ledger has already recorded this step, so a minimal step is enough.
         if self._confirmed and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
@@ -180,6 +183,7 @@ class AppliedItem:
             return False  # it can act without a call to the host
         if all(status.state is CallState.NOT_STARTED for status in item.sent):
             return True  # as after a wrong password for the vault, the login or become
+        # "Not changed" is no evidence if it comes from a third-party module, which has no `name`, or from `uri`.
         tells_of_changes = row.may_manage and row.name not in ("", "uri")
         return tells_of_changes and answer is not None and not (answer.get("changed") or answer.get("failed"))
 
@@ -223,6 +227,7 @@ class AppliedItem:
             answer = to_stored(step.answer)  # a copy
             await self._verify_failure(call, step, answer.pop(LACKS, None))
             return answer
+        # The host is not asked: the planned calls and result stand in for the real ones.
         if self._apply_options.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
             ledger_view = self._recorder.ledger_view
             binding = ledger_view.planned_binding(step.scope or self._item.host) if ledger_view else ""
@@ -290,8 +295,8 @@ class AppliedItem:
             raise HaltError(make_result(f"The host is skipped because it is {status} in the plan."))
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
-        is_free = not steps and self._approvals.allows_unplanned(self._item.host, self._item.play.address)
-        if self._exemption.granted or is_free:
+        may_run_unplanned = not steps and self._approvals.allows_unplanned(self._item.host, self._item.play.address)
+        if self._exemption.granted or may_run_unplanned:
             return None
         if not steps:
             causes = self._checks.causes(volatile=True)
@@ -307,6 +312,7 @@ class AppliedItem:
         return step
 
     def _describe_arguments(self, planned: Mapping[str, Any], actual: Mapping[str, Any]) -> list[str]:
+        """Return a line for each argument that differs, followed by the changed reads that may be the cause."""
         mask = self._item.base.environment.secrets.mask
         lines = [
             difference_line(name, planned.get(name), actual.get(name), None if self._checks.hides_values() else mask)
@@ -335,6 +341,7 @@ class AppliedItem:
             return
         refuse_ahead()  # after a crash, nobody could tell whether the host had got as far as this call
         await call.remote.start_runner()
+        # One write also covers the item's next planned calls, which then only wait for it.
         if id(planned) not in self._announced:
             following = (each for each in self._planned_calls.values() if id(each) not in self._announced)
             calls = [planned, *islice(following, _CALLS_PER_WRITE - 1)]
@@ -390,6 +397,7 @@ class AppliedItem:
             inventories=self._inventories(approved) if approved is not None and approved.changed else None,
         )
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
+        # Ask again in check mode, without the plan. If there is nothing to change, the contradiction is dropped.
         if finding.contradicted and approved is not None and self._may_find_other_lines(approved):
             refuse_ahead()
             remote = self._item.context.remote(self._recorder.probe_request())
@@ -419,7 +427,8 @@ class AppliedItem:
         is_settled = self._settled and self._planned_step is not None and self._planned_step.settled
         pairs = ((each.id, inventory_of(each, self._apply_options.planned_at)) for each in planned.resources)
         inventories = {key: inventory for key, inventory in pairs if inventory and is_settled}
-        # Such a step may have edited the files. The first check has compared them before it ran.
+        # If an earlier step may have edited the files, only their names must match. `first_check` has compared their
+        # versions before that step ran.
         if inventories and any(map(may_write_anywhere, self._earlier_steps())):
             return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
         return inventories
@@ -437,6 +446,7 @@ class AppliedItem:
         return args == planned.args and not any(each.unknown for each in planned.resources)
 
     def _describe_contradiction(self, planned: Call | None, finding: Finding) -> list[str]:
+        """Return the lines that say how the host differs from `planned`, with a diff where one may be shown."""
         if planned is None:
             return ["the job did nothing, because the host no longer matches the plan"]
         lines, step = describe_mismatch(planned, finding.resources, settled=self._settled), self._planned_step

@@ -83,6 +83,7 @@ class AppliedTask(TaskHooks):
         """
         result = self._recorder.skipped()
         with suppress(BlockingLookup):
+            # `[{}]` is a single item without loop variables.
             if result is not None and not (self._deviations and without_blocking(self._deviation_lines, [{}])):
                 return self._mark_if_exempt(result)
         return None
@@ -102,7 +103,7 @@ class AppliedTask(TaskHooks):
         return None
 
     def _deviation_lines(self, items: Sequence[Variables]) -> list[str]:
-        """Return how the task deviates and why, or [] if it does not or may."""
+        """Return how the task deviates and why, or [] if it matches the plan or is allowed to deviate."""
         checks, host = self._checks, self._run.host
         found = self._deviations and self._deviations.find(items, checks.hides_values)
         if not found or checks.exemption.granted or not checks.approvals.binds(host, self._run.play.address):
@@ -157,4 +158,7 @@ class AppliedTask(TaskHooks):
         """Return the variables that the task's `register` mapping derives from `result`."""
         value = {"result": result["results"][-1] if looped else result, "polymorphic_result": result}
         variables = {**self._run.loop_state.overlay, TASK: value | ({"loop_result": result} if looped else {})}
-        return project(self._run.base.with_vars({**variables, **self._run.last_item_vars}), self._run.templates)[0]
+        values, _errors = project(
+            self._run.base.with_vars({**variables, **self._run.last_item_vars}), self._run.templates
+        )
+        return values

@@ -96,7 +96,7 @@ class Applier(Observer):
         self.unplanned = UnplannedTasks(plan)
         self.contradicted: dict[str, TaskResult] = {}
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
-        self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
+        self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by host and address: steps that ran
         self._unanswered: dict[tuple[str, str], Task] = {}  # by host and address, the tasks whose outcome is unknown
         self._unsent: set[tuple[str, int]] = set()  # by host and id, the tasks that Ctrl-C has kept from their host
 
@@ -175,7 +175,7 @@ class Applier(Observer):
         self.unplanned.notified(result, handlers)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Count the steps of a result."""
+        """Note what a result says about its host, and count its steps."""
         del iterator
         if not result.in_doubt:
             self._unanswered.pop((result.host, task.address), None)
@@ -189,6 +189,10 @@ class Applier(Observer):
         if self.replacing is not None:
             self.replacing.result_received(task, result)
         self._note_unshown_changes(task, result)
+        self._count_steps(task, result)
+
+    def _count_steps(self, task: Task, result: TaskResult) -> None:
+        """Count the changes and actions of `result` for the summary, and the steps that ran for `not_applied`."""
         has_failed_trigger = any(_is_failed_trigger(task, step) for step in steps_of(result))
         for step in steps_of(result):
             # The old resource is removed later, if at all, so count only the change to the new resource.
@@ -206,12 +210,14 @@ class Applier(Observer):
                 self.actions += _has_acted(task, result, step) or _is_failed_trigger(task, step)
             elif step.replacement.removes_first:
                 self.actions += step.replacement.actions
+            # An open-ended step only marks the task as unchecked, so it stands for no planned step.
             ran = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
             if has_failed_trigger:  # the trigger has run, and so has the task if it made its change
                 ran = ran or _is_failed_trigger(task, step) or any(each.changes for each in step.resources)
             self._done[result.host][stable_address(step.address)] += ran
 
     def _note_unshown_changes(self, task: Task, result: TaskResult) -> None:
+        """Add a line to `unshown` for each change in `result` that the plan did not show."""
         steps = steps_of(result)
         if result.check_mode or any(step.open_ended for step in steps):  # `unplanned` names the latter
             return
@@ -266,6 +272,7 @@ class Applier(Observer):
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not reach."""
+        # A task may have several planned steps. If n steps have run, they are taken to be its first n.
         done = self._done[host].copy()
         remaining: list[Step] = []
         for step in self.plan.hosts[host].steps:
@@ -297,6 +304,7 @@ def _is_failed_trigger(task: Task, step: Step) -> bool:
 
 
 def _rehearsed(templar: Templar, task: Task, view: View) -> ConditionResult:
+    """Evaluate the `when` of `task` with the variables of `view`. See `deviations` for views and rehearsals."""
     with Rehearsal(), viewing(view):
         return templar.check(task.when)
 

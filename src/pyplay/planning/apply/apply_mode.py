@@ -74,6 +74,7 @@ class ApplyMode(RunMode):
         return {stable_address(step.address) for step in steps if step.replacement or step.lifecycle}
 
     def _replaces(self, task: Task) -> bool:
+        """Whether the plan has a replacement or lifecycle rules for `task`, on any host."""
         return bool(self._lifecycle_addresses) and stable_address(task.address) in self._lifecycle_addresses
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
@@ -83,6 +84,7 @@ class ApplyMode(RunMode):
         return self._checked(TaskRun(context, task, host, gate), self.ledger_view)
 
     def _checked(self, run: TaskRun, ledger_view: LedgerView | None) -> AppliedTask:
+        """Return `run` with the plan's checks around it. Under `strict`, reading a variable grants no exemption."""
         exemption = PlanExemption()
         if (work := self._open_ended_rounds.get((run.host, run.task.id))) is not None:
             exemption = PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)

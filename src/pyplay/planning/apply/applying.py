@@ -127,6 +127,7 @@ def apply_plan(
 
 
 def _items_from(project: Project, plan: Approvals, host: str, task_id: int, position: int) -> list[tuple[str, str]]:
+    """Return the address and key of a task's planned loop items, from `position` on."""
     address = project.loader.tasks[task_id].address
     return [(address, key) for key in plan.keys_from(host, address, position)]
 
@@ -136,8 +137,10 @@ def _write_summary(project: Project, console: Console, applier: Applier, code: i
 
 
 def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
+    """Yield the summary: the hosts that stopped, what was not applied or not planned, and the counts."""
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
+        # A contradiction ends a loop, so it is in the result of the last item.
         last = result.result.get("results", [result.result])[-1]
         yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
     is_complete = True
@@ -153,6 +156,7 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     yield from _unshown_lines(applier)
     counts = {verb: sum(applier.changes[change] for change in changes) for verb, changes in _CHANGES_BY_VERB.items()}
+    # Under `create_before_destroy`, a new resource counts as a replacement only if the old one is to be removed.
     replaced = sum(count for host, count in applier.successors.items() if not applier.keeps_old_resources(host, code))
     counts |= {"created": max(0, counts["created"] - replaced), "replaced": counts["replaced"] + replaced}
     failed = f" ({applier.failed_actions} failed)" if applier.failed_actions else ""

@@ -121,11 +121,14 @@ class ComparisonRun:
         for (machine, _, _), observations in by_step.items():
             remote = self._remote_of(observations[0].step)
             try:
-                route = await remote.route()
+                connection, become = await remote.route()
             except _CANNOT_PROBE:
-                route = None
-            if route is not None and (route[0].kind == "local") == (machine == CONTROLLER):
-                groups.setdefault((machine, *route), (remote, []))[1].extend(observations)
+                self._unprobed.add(machine)
+                continue
+            # Only the controller is reached locally. Otherwise the connection does not lead where the plan's did.
+            if (connection.kind == "local") == (machine == CONTROLLER):
+                _, members = groups.setdefault((machine, connection, become), (remote, []))
+                members.extend(observations)
             else:
                 self._unprobed.add(machine)
         return list(groups.values())
@@ -162,7 +165,7 @@ class ComparisonRun:
         if not self._is_planned_machine(machine := observations[0].step.scope or self._host, machine_identity):
             self._unprobed.add(machine)
             return
-        probes: dict[int, Mapping[ResourceId, Resource]] = {}
+        probes: dict[int, Mapping[ResourceId, Resource]] = {}  # by the id of a call, so that each is repeated once
         strict = self._terms.strict
         for each in observations:
             key = each.resource.id
@@ -181,6 +184,7 @@ class ComparisonRun:
                 self._mismatches[machine, key] = await self._mismatch(remote, each, differences)
 
     async def _mismatch(self, remote: TaskRemote, observation: Observation, lines: list[str]) -> Mismatch:
+        """Return the mismatch that reports `lines`. `no_log` hides them, and only the first few get a diff."""
         step = observation.step
         if step.private:
             lines = [f"a resource of '{step.name}' differs {HIDDEN}"]
@@ -219,6 +223,7 @@ class ComparisonRun:
                 self._remote_of(observation.step, environment), observation.call.module, args, Terms()
             )
             if not finding.result.get("failed"):
+                # Reversed, so that the first report of a resource wins.
                 return {resource.id: resource for resource in reversed(finding.resources)}
         return {}
 

@@ -172,6 +172,7 @@ class DeviationCheck:
         return items
 
     def _item_in(self, view: View, position: int, templar: Templar, variables: Variables) -> _Item:
+        """Evaluate the conditions of one item in `view` and, if it runs, its delegate and arguments."""
         task, control = self._task, self._task.loop_control
         if fresh := self.fresh_variables(position):
             templar = templar.with_vars(fresh)
@@ -202,6 +203,7 @@ class DeviationCheck:
         return Deviation(resized, by_condition=False) if any(item.false_condition is None for item in surplus) else None
 
     def _compare_items(self, position: int, old: _Item, new: _Item, mask: Mask | None) -> Deviation | None:
+        """Return how the item `new` differs from the planned item `old`. None if it does not, or if that is unknown."""
         was_false, is_false = old.false_condition, new.false_condition
         if self._is_undecided(position) or isinstance(was_false, _NoValue) or is_false is _NoValue.UNRECORDED:
             return None
@@ -255,6 +257,7 @@ class DeviationCheck:
         return is_known_value and bool(self._lasting_reads) and not _holds_record(planned)
 
     def _is_reviewed_argument(self, position: int, name: str) -> bool:
+        """Whether the plan knew the value of the argument `name`, which must then stay the same."""
         steps = self._approvals.own_steps(self._host, self._task.address, position)
         return all(step.arguments is not None and is_known(step.arguments.get(name)) for step in steps)
 
@@ -264,6 +267,7 @@ def _resized(planned: int, now: int) -> str:
 
 
 def _holds_record(value: Any) -> bool:
+    """Whether `value` is a *record*, that is, a mapping, or a list that contains one."""
     return is_map(value) or (is_list(value) and any(map(_holds_record, value)))
 
 

@@ -105,12 +105,13 @@ class DeviceCheck:
                 device.review = None
             elif len(self.steps) == 1 and _has_prediction(self.steps[0]) and not self._is_compared:
                 self._is_compared = True  # a retry finds the device changed by the first attempt
-                self.has_failed_probe = True
+                self.has_failed_probe = True  # stays set if `_compare` raises
                 await self._compare(self.steps[0], device, call)
         self.has_failed_probe = False
         return await proceed(call)
 
     async def _compare(self, step: Step, device: Device, call: RemoteCall) -> None:
+        """Probe `call` again, and tell the gate what it will send. Raises HaltError if that differs from `step`."""
         if self._allows_more or device.has_uncommitted:  # a probe cannot tell its edits from those of earlier tasks
             return
         request = self._recorder.probe_request()
@@ -122,6 +123,7 @@ class DeviceCheck:
 
 
 async def _probe(module: str, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> Diffs:
+    """Run `module` in check mode, and return its diffs. Raises ActionFailed."""
     remote = context.remote(replace(request, check_mode=True, diff=True))
     result = (await examine(remote, module, args, Terms())).result
     if result.get("failed"):
@@ -133,12 +135,14 @@ def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: 
     """Say how `diffs` differ from those of `step`. Unless it `is_exact`, earlier tasks may have done some of it."""
     planned = step.diffs[-1]
     now: Mapping[str, Any] = diffs[-1] if diffs else {}
-    if now.get(DOUBT) and not planned.get(DOUBT, True) and now[REQUESTS][:1] == planned[REQUESTS][:1]:
+    is_newly_in_doubt = now.get(DOUBT) and not planned.get(DOUBT, True)
+    if is_newly_in_doubt and now[REQUESTS][:1] == planned[REQUESTS][:1]:
         return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
     # A plan that has no requests of a dry run shows the commands that the module reports in check mode.
     has_requests = REQUESTS in planned and (planned[REQUESTS] or not planned[DOUBT])
     key = REQUESTS if has_requests else COMMANDS
     old, new = planned[key], now.get(key, [])
+    # The plan has warned that more may follow the requests that it shows.
     if has_requests and planned[DOUBT] and new[: len(old)] == old:
         return []
     # Resource modules take some orders from sets, which differ from one process to the next.
@@ -160,6 +164,7 @@ def _has_planned_effect(planned: Diffs, now: Diffs, *, is_exact: bool) -> bool:
     """Whether the planned requests still do what was shown. A NETCONF edit or a PUT replaces whatever it finds."""
     if not now or not now[-1].get(REQUESTS):
         return True
+    # `prepared` is Ansible's key for a diff that is already text.
     if "prepared" in now[-1] and "prepared" not in planned[-1]:  # the plan has shown no change
         return False
     if is_exact and REPLACED in planned[-1]:
@@ -192,6 +197,7 @@ def _is_part(commands: Sequence[str], planned: Sequence[str], *, in_any_order: b
 
 
 def _with_sections(commands: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Yield (section, command) pairs. A section is named by the command that opens it, such as `vlan 20`."""
     section = ""
     for command in commands:
         if _SECTION.match(command) or command.startswith(("commit", "copy running-config")):
@@ -200,6 +206,7 @@ def _with_sections(commands: Sequence[str]) -> Iterator[tuple[str, str]]:
 
 
 def _words(commands: Sequence[str]) -> list[str]:
+    """Return the words of `commands`, sorted, for a comparison that ignores their order."""
     return sorted(re.split(r"[\s,\[\]{}]+", " ".join(commands)))
 
 

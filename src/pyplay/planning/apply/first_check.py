@@ -79,6 +79,7 @@ class FirstCheck:
             for host, machines in (self._waiting.items() if exposed else ())
             if context.inventory.get_host(host)
         }
+        # A round needs a task. This one is a placeholder: the worker runs `ComparisonRun` instead of `ping`.
         task = self._task = context.loader.make_task(
             play, "ansible.builtin.ping", {}, name=NAME, any_errors_fatal=play.keywords.get("any_errors_fatal")
         )
@@ -89,7 +90,7 @@ class FirstCheck:
             self._take(host, comparison, own)
         self._awaited = {self._place(machine) for machines in self._waiting.values() for machine in machines}
         if differing := [host for host in hosts if self._found.get(host)]:
-            iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))
+            iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))  # each runs the block's task 0
 
     def _take(self, host: str, comparison: Comparison, new_hosts: Iterable[str]) -> None:
         """Note the mismatches of `host`. One in a delegated `run_once` task stops the other hosts of its play, too."""
@@ -139,10 +140,9 @@ class FirstCheck:
             place = self._place(step.scope or result.host)
             managed = [resource for resource in step.resources if resource.change is not Change.READ]
             changed = tuple(resource for resource in managed if resource.changes)
-            is_opaque = any(resource.opaque for resource in changed) or (
-                not changed
-                and (step.verdict is Verdict.ACTION or (step.verdict is Verdict.FAILURE and not result.halts))
-            )
+            may_have_acted = step.verdict is Verdict.ACTION or (step.verdict is Verdict.FAILURE and not result.halts)
+            # An *opaque* step may have changed anything on its machine.
+            is_opaque = any(resource.opaque for resource in changed) or (may_have_acted and not changed)
             # Hosts with a local connection usually stand for different things, so their commands do not meet.
             keeps_to_itself = step.scope == CONTROLLER and not result.delegate and result.host not in LOCALHOST_NAMES
             if place in self._awaited:

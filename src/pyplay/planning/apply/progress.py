@@ -50,7 +50,7 @@ class ApplyProgress(PendingNotifications):
         self.batched: set[str] = set()
         self._history = console.history() if console.history else None
         self._files = {name: PendingFiles(name, project.inventory, history=self._history) for name, _ in playbooks}
-        self._playbook = playbooks[0][0]
+        self._playbook, _ = playbooks[0]  # the name of the playbook that is running
         self._stored = {host: set(handlers) for host, handlers in earlier.items()}
 
     @contextmanager

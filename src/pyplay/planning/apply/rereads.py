@@ -130,6 +130,7 @@ def _join(path: str, key: str) -> str:
 
 
 def _identity(member: Any) -> str:
+    """Return the value by which a member of a list is recognized in another read, such as its path, or ""."""
     return next((str(member[key]) for key in _IDENTIFYING_KEYS if key in member), "") if is_map(member) else ""
 
 
@@ -215,7 +216,7 @@ class ReadTrail:
 
     def __init__(self, store: Store) -> None:
         self._store = store
-        self._names: dict[tuple[str, str], None] = {}
+        self._names: dict[tuple[str, str], None] = {}  # an ordered set of the (host, variable) pairs that were read
 
     def watching(self, base: Templar) -> Templar:
         """Return a templar like `base` whose reads count."""
@@ -277,6 +278,7 @@ def explanation(reads: Iterable[ChangedRead], host: str, source: str, *, volatil
 
 
 def _last_key(path: str) -> str:
+    """Return the last key of `path` without its index and `ansible_` prefix: `mounts` for `r.ansible_mounts[0]`."""
     return path.rpartition(".")[2].partition("[")[0].removeprefix("ansible_")
 
 
@@ -321,12 +323,12 @@ def reread_of(
 ) -> Reread | None:
     """Compare the result `fresh` with the one in the planned `step`. Return None if there is no difference."""
     traits = traits_of(task.resolved_action)
-    if step.answer is not None:
+    if step.answer is not None:  # a read, whose whole result the plan has
         planned = completed(step.answer, fresh) | {"failed": step.verdict is Verdict.FAILURE}
         if task.changed_when:
             planned["changed"] = fresh["changed"]
         stored = pinned(planned, fresh) if traits.name else fresh
-    elif step.result is not None:
+    elif step.result is not None:  # from check mode, so only the keys that both results have are compared
         common = completed({key: value for key, value in step.result.items() if key in fresh}, fresh)
         planned, stored = fresh | common | {key: fresh[key] for key in ("changed", "failed")}, fresh
     else:

@@ -67,6 +67,7 @@ class UnplannedTasks:
         if result.skipped and not _prefix(task.address).startswith(tuple(self._prefixes[result.host])):
             names.update(_variables_of_skipped(task))
         for host in self._prefixes if task.run_once or task.delegate_facts else (result.host,):
+            # A template can also reach any of these variables through `vars` and `hostvars`.
             self._variables[host] |= {*names, "vars", "hostvars"} if names else names
             if result.includes:
                 self._prefixes[host].add(_prefix(task.address))

@@ -104,6 +104,7 @@ class PlanBuilder:
         """
         shared = {step.scope for steps in self._steps.values() for step in steps if step.scope}
         shared.update(locations)
+        # A key is (location, task address, what the step touches). Its users are (host, scope) pairs.
         users: defaultdict[tuple[str, str, ResourceId | str], set[tuple[str, str]]] = defaultdict(set)
         changed: set[tuple[str, str, ResourceId | str]] = set()
         for host, steps in self._steps.items() if shared else ():
@@ -117,7 +118,12 @@ class PlanBuilder:
                     users[key].add((host, step.scope))
                     if step.is_work and step.calls:
                         changed.add(key)
-        return {(*user, key[1]) for key in changed if len(users[key]) > 1 for user in users[key]}
+        contested: set[tuple[str, str, str]] = set()
+        for key in changed:
+            _, address, _ = key
+            if len(users[key]) > 1:
+                contested.update((host, scope, address) for host, scope in users[key])
+        return contested
 
 
 def _mark_unsettled(step: Step) -> Step:

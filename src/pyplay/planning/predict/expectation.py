@@ -94,6 +94,7 @@ class ExpectedItem:
         )
 
     def _expectation(self) -> Expectation | None:
+        """Return what the step's items are expected to do as a whole, or None if that is unknown or one fails."""
         if self._outcomes is None:
             return None
         running = [each for each in self._outcomes if each.runs is not False]
@@ -110,6 +111,7 @@ class ExpectedItem:
         return bool(preview.answer and preview.answer.get("failed")) and not self._shape.survives
 
     def _add_to_forecast(self) -> None:
+        """Tell later tasks of the changes that the previews have found, as expected but not certain."""
         previews = (each.preview for each in self._outcomes or () if each.preview.changes)
         if changing := tuple(each for preview in previews for each in preview.resources if each.changes):
             self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, expected=changing))
@@ -174,6 +176,7 @@ class ExpectedItem:
             )
             return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
         if step.verdict is Verdict.NONE:
+            # `_source` is the file on the controller from which a call takes its content.
             sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
             has_new_source = any(map(self._probe.journal.forecast(CONTROLLER).writes, sources))
             if step.replacement or has_new_source or will_be_disturbed(list(step.resources), forecast.expected):
@@ -186,6 +189,7 @@ class ExpectedItem:
         return Preview(answer, changes=True)
 
     def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
+        """Return the variables of each loop item that the step stands for. `[{}]` keeps the item's own variables."""
         position, unknown = self._step.item, unknown_in(self._item.item_vars)
         if position == WHOLE_TASK:
             return list(evaluate_loop(self._task, templar).variables())
@@ -215,6 +219,7 @@ class ExpectedItem:
         return None
 
     async def _preview(self, templar: Templar, assumptions: Assumptions, *, runs: bool) -> Preview:
+        """Return what one item would do now. Arguments with unknown values are rendered again with present ones."""
         task, args = self._task, self._item.arguments
         if args is None or unknown_in(args) is not None:
             args = assumptions.call(render_arguments, task, templar, self._item.context.names)

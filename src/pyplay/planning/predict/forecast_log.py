@@ -103,6 +103,7 @@ class ForecastLog:
         return ascii(self._locations.get(machine, machine)).encode()
 
     def _take(self, key: bytes) -> list[Any]:
+        """Return the unread entries under `key`, unpickled, and forget them. The caller holds the lock."""
         return [pickle.loads(entry) for entry in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
 
     def _read(self) -> None:
@@ -110,6 +111,7 @@ class ForecastLog:
             self._note(entry)
 
     def _note(self, entry: bytes) -> None:
+        """Keep `entry` under its key, still pickled, until `_take` asks for it."""
         machine, _, effect = entry.partition(b"\n")
         self._unread[machine].append(effect)
         self.is_empty &= machine == _LOCATIONS
@@ -122,7 +124,7 @@ def _entry(key: bytes, value: object) -> bytes:
 class _JournalFile:
     """The journal's file, which is on the controller even if the worker is not."""
 
-    UNAWAITED = ("append",)
+    UNAWAITED = ("append",)  # a cluster's worker does not wait for the controller's reply to these methods
 
     def __init__(self, path: str) -> None:
         self._fd = os.open(path, os.O_RDWR | os.O_APPEND)

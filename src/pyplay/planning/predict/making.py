@@ -130,6 +130,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if ledger.scopes(stack) else None)
         contacted, recorded = tracker.machines, known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
+        # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         others = OtherStacks(plan, ledger, stack, project.warn)

@@ -67,6 +67,7 @@ class OtherStacks:
         return replace(self._plan, hosts={**self._plan.hosts, **hosts})
 
     def _shown(self, host: str, step: Step) -> Step:
+        """Return `step`. If one of its files may hold another task's secret, drop its diffs and warn."""
         if not step.diffs or not (files := self._secret_files(step.scope or host)):
             return step
         paths = (path for each in (*step.resources, *step.preview) for path in (*each.writes, *each.reads))

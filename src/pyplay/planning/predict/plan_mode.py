@@ -88,10 +88,9 @@ class PlanMode(RunMode):
         self, ledger_view: LedgerView | None, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE
     ) -> RunnableTask:
         if _needs_lifecycle(task, host, ledger_view):  # no look-ahead: rules depend on earlier items
-            gate, setup = (
-                NO_GATE,
-                _ItemSetup(self._journal, {}, only_shown=False, action_run=partial(self._planned, None)),
-            )
+            gate = NO_GATE
+            plan_action = partial(self._planned, None)  # a triggered action is planned without the ledger
+            setup = _ItemSetup(self._journal, routes={}, only_shown=False, action_run=plan_action)
         else:
             setup = _ItemSetup(self._journal, self._routes, self._only_shown, action_run=None)
         return _PlannedTask(TaskRun(context, task, host, gate), ledger_view, self._rounds[host], setup)
@@ -158,7 +157,9 @@ class _PlannedTask(TaskHooks):
             recorder.position = WHOLE_TASK
         probe = ItemProbe(recorder, setup.journal, self._wait_for_earlier_items, setup.routes)
         uncertainty = self._conditions.uncertainty
-        reach = Reach(uncertainty is None, None if self._conditions.may_break else self._is_expected)
+        reach = Reach(
+            is_certain=uncertainty is None, expected=None if self._conditions.may_break else self._is_expected
+        )
         return PlannedItem(probe, uncertainty, reach, guarded=self._guarded, action_run=setup.action_run).run()
 
     def item_ended(self) -> None:

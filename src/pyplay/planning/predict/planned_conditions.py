@@ -53,7 +53,8 @@ class PlannedConditions(Conditions):
             verdict, key = evaluate_conditions(templar, conditions, keyword), keyword.removesuffix("_when")
             if isinstance(verdict, Unknown):
                 members = {**outcome.without_internal_keys(result), key: verdict}
-                result[PREDICTED_RESULT_KEY], result[key] = verdict.derived(members=members), key == "changed"
+                result[PREDICTED_RESULT_KEY] = verdict.derived(members=members)
+                result[key] = key == "changed"
                 return True
         return False
 
@@ -70,6 +71,7 @@ class PlannedConditions(Conditions):
         return result.get(PREDICTED_RESULT_KEY)
 
     def _evaluate(self, templar: Templar, conditions: Sequence[Any]) -> FalseCondition | Unknown | None:
+        """Return the false condition, an `Unknown`, or None if all hold. The first `Unknown` sets `uncertainty`."""
         undecided: list[str] = []
         verdict = evaluate_conditions(templar, conditions, "when", undecided)
         if isinstance(verdict, Unknown):

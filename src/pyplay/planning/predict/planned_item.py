@@ -132,6 +132,7 @@ class PlannedItem:
         return self._recorder.step(verdict, **fields)
 
     def _steps(self) -> tuple[Step, ...]:
+        """Return the item's step, if it has one. A failed or unreachable item always has one, which is a failure."""
         result, planned = self._item.outcome.result, self._planned
         if result.get("failed") or result.get("unreachable"):
             answer = to_stored(result) if planned is None else planned.answer
@@ -214,6 +215,7 @@ class PlannedItem:
         if self._conditions.uncertainty is not None:
             if traits_of(self._item.task.resolved_action).layer != "include_vars":
                 return self._leave_undecided(self._conditions.uncertainty)
+            # Read the file anyway, so that only the variables in it become unknown.
             self._answer = result = await self._read_variables_file()
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or {})
         if traits_of(self._item.task.resolved_action).ahead == "command" and traits.never_changed(self._item.task):
@@ -248,17 +250,18 @@ class PlannedItem:
         # An include that is not loaded, or variables whose names are unknown, may change any later task.
         open_ended = names is None and (row.statement or row.layer in ("set_facts", "include_vars"))
         harmless = not (open_ended or row.regroups) and (not contacts_host(task) or self._is_harmless(args))
-        if row.shown == "facts":
+        gathers_facts = row.shown == "facts"
+        if gathers_facts:
             self._set_unknown(altered_facts(self._item.base.scope.get("ansible_facts"), self._probe.forecast), unknown)
         self._set_unknown([*(names or ()), *traits.fact_names(task, args)], unknown)
         self._recorder.calls.clear()
         self._planned = self._undecided_step(uncertainty, harmless=harmless, open_ended=open_ended)
-        if open_ended or (row.shown == "facts" and self._probe.forecast.task_with_mark(ABSENT)):
+        if open_ended or (gathers_facts and self._probe.forecast.task_with_mark(ABSENT)):
             self._effects.mark(variables_of(self._item.host), OPEN_ENDED)
             self._planned = replace(self._planned, open_ended=True)
         if row.regroups:
             self._effects.mark(CONTROLLER, REGROUPS)
-        elif row.shown == "facts" or not row.name:
+        elif gathers_facts or not row.name:  # a third-party module may return any fact
             self._effects.mark(variables_of(self._item.host), NEW_FACTS)
         if (row.contacts_host or open_ended) and not harmless and not uncertainty.contingent:
             self._effects.add_possible(args)
@@ -321,6 +324,7 @@ class PlannedItem:
     # -- the probe -----------------------------------------------------------------------------------------------
 
     async def _act(self, _proceed: RunAction, call: ActionCall) -> Result:
+        """Probe the action instead of running it, make the item's step, and return the predicted result."""
         if not contacts_host(call.task):
             return await self._compute(call)
         args = dict(call.args)
@@ -367,6 +371,7 @@ class PlannedItem:
     # -- the step and its effects --------------------------------------------------------------------------------
 
     def _conclude(self, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
+        """Call `_conclude_probe`, through the lifecycle rules if there are any. They may change the `judgement`."""
         conclude = partial(self._conclude_probe, args, answer)
         return self._lifecycle.conclude(conclude, answer, judgement) if self._lifecycle else conclude(judgement)
 

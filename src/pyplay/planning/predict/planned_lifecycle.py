@@ -101,6 +101,7 @@ class PlannedLifecycle:
         elif replacement is not None:
             judgement = replace(judgement, cause=judgement.cause or TRIGGERED_BY)
         self._recorder.replacement = replacement
+        # What goes away: the replaced resources, and those that the task had before it created new ones.
         removed_ids = set[ResourceId](replacement.resources if replacement else ())
         if asks_for_replacement(self._item.task) and any(resource.change is Change.CREATE for resource in managed):
             former = records.claimed(scope, self._item.host, self._item.task.address, self._recorder.claimant.key())

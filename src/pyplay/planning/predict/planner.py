@@ -123,7 +123,10 @@ class Planner(Observer):
         for host in (host for work in rounds for host in work.hosts):
             state = iterator.state(host)
             groups[self._uncertainties.at(host, state), state.guarded].append(host)
-        return [PlanRound(task.id, tuple(hosts), rounds[0].position, *key) for key, hosts in groups.items()]
+        return [
+            PlanRound(task.id, tuple(hosts), rounds[0].position, uncertainty, guarded)
+            for (uncertainty, guarded), hosts in groups.items()
+        ]
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Add a result's steps to the plan. If a step is uncertain, mark the dependent tasks as uncertain, too."""
@@ -191,6 +194,7 @@ def _may_fail(step: Step) -> bool:
 
 
 def _uncertainty_of(result: TaskResult) -> Uncertainty | None:
+    """Return why the first undecided or contingent step of `result` may not run, or None if there is no such step."""
     step = next((step for step in steps_of(result) if step.is_uncertain), None)
     return step and Uncertainty(step.reason, step.decided_by, step.verdict is Verdict.CONTINGENT, step.condition)
 

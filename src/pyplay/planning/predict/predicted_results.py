@@ -72,10 +72,10 @@ class ResultShape:
         then really run the task.
         """
         task = self.task
-        sure = step.settled and (self._is_command or step.harmless or not answer.get("skipped"))
+        is_changed_known = step.settled and (self._is_command or step.harmless or not answer.get("skipped"))
         row = traits_of(task.resolved_action)
         is_tempfile = row.name == "tempfile"
-        changed = (self._is_command or is_tempfile or not step.harmless) if sure else None
+        changed = (self._is_command or is_tempfile or not step.harmless) if is_changed_known else None
         names = [key for key in ("dest", "path", "name") if step.settled and isinstance(args.get(key), str)]
         known = {key: answer[key] for key in names if answer.get(key) == args[key]}
         if step.harmless and not row.name and not traits.is_harmless(task, args):
@@ -85,6 +85,7 @@ class ResultShape:
             known |= _only(answer, answer[CERTAIN], Unknown(reason))
         if is_tempfile:
             known["path"] = Unknown(reason, defined=not self.survives, text=traits.TEMPORARY_PATH)
+        # Name the task if `check_mode: false` on it would let the plan know this result.
         decides = could_run and step.harmless and not (row.waits or is_tempfile) and task.check_mode is None
         return self.unknown(reason, task.label if decides else "", changed=changed, **known)
 

@@ -101,6 +101,7 @@ class Previewer:
         return Preview()
 
     def _can_ask(self) -> bool:
+        """Whether the host may be asked: not through an action plugin, nor if `no_log` may yet hide the answer."""
         may_be_private = may_be_true(self._task.no_log) and not self._step.private
         is_plugin = self._item.context.names.action_plugin(self._task) is not None
         return not (may_be_private or is_plugin) and can_ask_host(self._step, self._probe)
@@ -136,7 +137,7 @@ class Previewer:
         """Run the action in check mode. Raises what `tolerating_errors` tolerates."""
         task, row = self._task, traits_of(self._task.resolved_action)
         found: list[Resource] = []
-        sources: list[str] = []
+        sources: list[str] = []  # the files on the controller from which the calls take their content
 
         async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
             terms = Terms(is_probe=True, tracks_ids=False)
@@ -166,6 +167,7 @@ class Previewer:
         if unknown is not None:
             creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
             return Preview(None, creates or None, tuple(map(without_known_content, resources)), diffs)
+        # An unknown option was left out, and may yet cause a change. `backup` and `validate` cannot.
         is_partial = bool(args.keys() - known.keys() - {"backup", "validate"})
         is_outdated = any(map(self._probe.forecast.expected.disturbs, found)) or any(
             map(self._probe.journal.forecast(CONTROLLER).writes, filter(None, sources))

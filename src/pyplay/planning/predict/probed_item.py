@@ -205,6 +205,7 @@ class ItemProbe:
             Unknown("what the device answers to a request that may change it").refuse()  # no step could show it
         if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
             Unknown("what the action plugin sends outside check mode").refuse()
+        # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
         if isinstance(source := call.args.get("src"), str):
             controller, name = self.journal.forecast(CONTROLLER), "/" + source.rpartition("/")[2]
             writers = (task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
@@ -223,6 +224,7 @@ class ItemProbe:
         elif isinstance(error, BecomeError):
             cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
         elif cause := opaque or forecast.changes_kind("user") or controller.task_with_mark(PROVISIONS):
+            # The host cannot be used now, but that task may create it or its login user. Later tasks need not try.
             self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
             Unknown(f"what '{cause}' does; currently: {error}").refuse()
@@ -257,6 +259,7 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
             if not writes_text:
                 raise
             content = use.unknown
+    # Leave out the options that are not set, and `mode: preserve`, which needs a source file.
     args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
     text = Content.of((content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
     name = str(call.args.get("src", "")).rpartition("/")[2]

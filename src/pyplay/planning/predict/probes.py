@@ -164,6 +164,7 @@ def recreated(resources: Iterable[Resource], forecast: Forecast) -> tuple[Resour
 def content_diffs(diff: object) -> tuple[Mapping[str, Any], ...]:
     """Return those parts of a result's `diff` whose two sides differ."""
     parts: list[Any] = diff if is_list(diff) else [diff]
+    # The two defaults differ, so that a part with neither side, such as a `prepared` text, is kept.
     differing = [part for part in parts if part and is_map(part) and part.get("before", 0) != part.get("after")]
     return tuple(map(to_stored, differing))
 

@@ -87,6 +87,7 @@ def _commands_in(line: str) -> list[list[str]]:
 
 
 def _is_reader(words: Sequence[str]) -> bool:
+    """Whether `words`, a program and its arguments, can only read."""
     directory, program = posixpath.split(words[0] if words else "")
     if directory not in _DIRECTORIES:
         return False

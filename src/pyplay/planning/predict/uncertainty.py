@@ -33,7 +33,7 @@ class Uncertainties:
         self._rest: dict[str | None, Uncertainty] = {}
         self._includes: defaultdict[str, list[tuple[Position, Uncertainty]]] = defaultdict(list)  # outermost first
         self._handlers: defaultdict[str, dict[Task, Uncertainty | None]] = defaultdict(dict)
-        self._extended: dict[Block, Block] = {}
+        self._extended: dict[Block, Block] = {}  # for each block, its copy from `_with_rescue`
         self._rescues: set[Block] = set()
 
     def at(self, host: str, state: HostState) -> Uncertainty | None:
@@ -42,7 +42,10 @@ class Uncertainties:
             return _EARLIER_FAILURE
         includes = self._includes[host]
         # Drop the includes that the host has left.
-        while includes and state.position[: len(includes[-1][0])] != includes[-1][0]:
+        while includes:
+            innermost, _ = includes[-1]
+            if state.position[: len(innermost)] == innermost:
+                break
             includes.pop()
         handler = _handler_at(state)
         others = (handler and self._handlers[host].get(handler), self._rest.get(host), self._rest.get(None))
@@ -112,7 +115,9 @@ def _likelihood(uncertainty: Uncertainty | None) -> int:
 
 
 def _handler_at(state: HostState) -> Task | None:
+    """Return the handler that a host in `state` is running, or None."""
     if state.phase is not Phase.HANDLERS:
         return None
-    handler = state.frames[-1].items[state.frames[-1].place - 1]
+    frame = state.frames[-1]
+    handler = frame.items[frame.place - 1]
     return handler if isinstance(handler, Task) else None
