@@ -59,7 +59,7 @@ def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
     aws.run("apply")
     [instance] = aws.instances()
     aws.pyplay.environ["AWS_REGION"] = "eu-west-1"
-    assert "another account or region" in aws.run("drift")
+    assert "another account or region" in aws.run("drift", code=1)
     assert "another account or region" in aws.run("destroy", code=2)
     assert instance in aws.pyplay("ledger", "list").out
     aws.pyplay.environ["AWS_REGION"] = "us-east-1"
@@ -127,7 +127,9 @@ def test_an_instance_is_no_orphan_while_its_renamed_task_is_undecided(aws):
     [instance] = aws.instances()
     command = {"command": "echo a", "register": "said"}
     aws.write(command, machine("web", "Renamed task", tags={"env": "{{ said.stdout }}"}))
-    assert instance not in aws.run("apply", "--prune")
+    plan, _, unplanned = aws.run("apply", "--prune").partition("but not shown as a change in the plan")
+    assert instance not in plan
+    assert f"~ aws_instance {instance}" in unplanned
     assert aws.instances() == {instance: {"Name": "web", "env": "a"}}
 
 
