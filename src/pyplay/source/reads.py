@@ -55,87 +55,87 @@ class VariableRead:
 
 
 READS = (
-    VariableRead("ansible_connection", "workers.hosts.connection_options: the connection type", SetBy.USERS),
+    VariableRead("ansible_connection", "tasks.hosts.connection_options: the connection type", SetBy.USERS),
     VariableRead(
         "ansible_host ansible_ssh_host ansible_port ansible_ssh_port ansible_user ansible_ssh_user "
         "ansible_password ansible_ssh_pass ansible_ssh_password",
-        "workers.hosts.connection_options: the login",
+        "tasks.hosts.connection_options: the login",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_timeout ansible_connection_timeout ansible_ssh_timeout ansible_ssh_retries",
-        "workers.hosts.connection_options: timeouts",
+        "tasks.hosts.connection_options: timeouts",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_host_key_checking ansible_ssh_host_key_checking",
-        "workers.hosts.connection_options: host key checking",
+        "tasks.hosts.connection_options: host key checking",
         SetBy.USERS,
     ),
     VariableRead(
         "ansible_private_key_file ansible_ssh_private_key_file ansible_ssh_pkcs11_provider",
-        "workers.hosts.connection_options: files on the controller",
+        "tasks.hosts.connection_options: files on the controller",
         SetBy.USERS,
     ),
     VariableRead(
         "ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase ansible_ssh_private_key_passphrase",
-        "workers.hosts.connection_options: the content of a key",
+        "tasks.hosts.connection_options: the content of a key",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_ssh_executable ansible_ssh_args ansible_ssh_common_args ansible_ssh_extra_args",
-        "workers.hosts.connection_options: the ssh program and its arguments",
+        "tasks.hosts.connection_options: the ssh program and its arguments",
         SetBy.USERS,
     ),
     VariableRead(
         "ansible_shell_executable ansible_executable",
-        "workers.hosts.connection_options, workers.hosts.engine_options: the shell",
+        "tasks.hosts.connection_options, tasks.hosts.container_options: the shell",
         SetBy.USERS,
     ),
-    VariableRead("ansible_shell_type", "workers.hosts.connection_options: how the login shell quotes", SetBy.USERS),
+    VariableRead("ansible_shell_type", "tasks.hosts.connection_options: how the login shell quotes", SetBy.USERS),
     VariableRead(
         "ansible_python_interpreter ansible_*_interpreter",
-        "workers.hosts.connection_options, workers.task.remote: the interpreter; "
+        "tasks.hosts.connection_options, tasks.destination_resolver: the interpreter; "
         "data may name only a program on the host",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
-        "ansible_interpreter_python_fallback", "workers.hosts.connection_options: where Python is searched", SetBy.USERS
+        "ansible_interpreter_python_fallback", "tasks.hosts.connection_options: where Python is searched", SetBy.USERS
     ),
     VariableRead(
         "ansible_become ansible_become_user ansible_become_pass ansible_become_password",
-        "workers.hosts.become_options: the target user",
+        "tasks.hosts.become_options: the target user",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_become_method ansible_become_exe ansible_become_flags",
-        "workers.hosts.become_options: the become program",
+        "tasks.hosts.become_options: the become program",
         SetBy.USERS,
     ),
     VariableRead(
-        "lxd_become_method incus_become_method", "workers.hosts.engine_options: the engine's program", SetBy.USERS
+        "lxd_become_method incus_become_method", "tasks.hosts.container_options: the engine's program", SetBy.USERS
     ),
     VariableRead("ansible_facts_modules", "actions.gather_facts: built-in and custom modules", SetBy.USERS),
     VariableRead("ansible_package_use", "actions.package: the module to run", SetBy.USERS),
     VariableRead("ansible_pkg_mgr ansible_service_mgr", "actions.detect: one of MANAGERS", SetBy.HOSTS),
     VariableRead(
         "ansible_facts",
-        "actions.detect, workers.task.remote, workers.task.facts: the host's facts",
+        "actions.detect, tasks.destination_resolver, tasks.facts: the host's facts",
         SetBy.HOSTS,
     ),
     VariableRead(
-        "ansible_async_dir", "workers.task.background, actions.async_status: a directory on the host", SetBy.PLAYBOOKS
+        "ansible_async_dir", "tasks.background, actions.async_status: a directory on the host", SetBy.PLAYBOOKS
     ),
+    VariableRead("ansible_inject_invocation", "tasks.item_run: whether arguments are kept in results", SetBy.USERS),
     VariableRead(
-        "ansible_inject_invocation", "workers.task.item_run: whether arguments are kept in results", SetBy.USERS
-    ),
-    VariableRead(
-        "ansible_python_module_rlimit_nofile", "workers.task.remote: a module's limit on open files", SetBy.PLAYBOOKS
+        "ansible_python_module_rlimit_nofile",
+        "tasks.destination_resolver: a module's limit on open files",
+        SetBy.PLAYBOOKS,
     ),
     VariableRead("ansible_managed", "templating.file_variables: the ansible_managed text", SetBy.PLAYBOOKS),
     VariableRead(
         "ansible_loop_var ansible_index_var ansible_loop ansible_delegated_vars item",
-        "workers.task.loops, workers.task.item_run: loop metadata",
+        "tasks.loops, tasks.item_run: loop metadata",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
