@@ -12,7 +12,7 @@ from pyplay.contract.values import variable
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.combining import add_vars
 from pyplay.tasks.projections import TASK, projections
-from pyplay.templating.scope import MISSING
+from pyplay.templating.scope import MISSING, unwrapped
 from pyplay.variables.magic import may_be_injected
 from pyplay.variables.scope import VariableScope
 from pyplay.variables.store import UNEXPECTED_PREFIX, new_layer, strip_fact_prefixes
@@ -66,6 +66,7 @@ def overruled_facts(unexpected: Iterable[str], scope: Scope, result: Result) -> 
     A fact is unexpected if it is mentioned neither in the module's code nor in the task. If any fact is overruled, a
     warning is added to `result`.
     """
+    scope = unwrapped(scope)
     if not isinstance(scope, VariableScope):
         return set()
     names = {name for name in unexpected if may_be_injected(name) and scope.find_without_facts(name) is not MISSING}
@@ -91,7 +92,7 @@ def facts_as_variables(
         return dict(facts)
     before: Mapping[str, Any] = variable(templar, "ansible_facts") or {}
     injected = {name: value for name, value in facts.items() if may_be_injected(name)} if injects else {}
-    layers = scope()
+    layers = unwrapped(scope())
     overriding = layers.above_facts(injected.keys()) if isinstance(layers, VariableScope) else ()
     for name in (*overriding, TASK, *projections(task)):
         injected.pop(name, None)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.templating.scope import ScopeWrapper, unwrapped
 from pyplay.variables.hostvars import HostVars
 
 if TYPE_CHECKING:
@@ -16,25 +17,18 @@ if TYPE_CHECKING:
 
 def watched(base: Templar, on_read: Callable[[str, str], None]) -> Templar:
     """Return a templar like `base` that calls `on_read` with the host and the name of each variable that is read."""
-    scope: Any = _WatchedScope(base.scope, on_read)
-    return base.with_scope(scope)
+    return base.with_scope(_WatchedScope(base.scope, on_read))
 
 
-class _WatchedScope:
-    """A proxy for a scope. It imitates the scope's class, because callers use isinstance."""
+class _WatchedScope(ScopeWrapper):
+    __slots__ = ("_host", "_on_read")
 
     def __init__(self, base: Scope, on_read: Callable[[str, str], None]) -> None:
-        self._base, self._on_read = base, on_read
-        self._host: str = getattr(base, "name", None) or ""
-
-    @property
-    def __class__(self) -> type[Scope]:  # pyright: ignore[reportIncompatibleMethodOverride]  # never assigned
-        return self._base.__class__
+        super().__init__(base)
+        self._on_read = on_read
+        self._host: str = getattr(unwrapped(base), "name", None) or ""
 
     def get(self, name: str, /) -> Any:
         self._on_read(self._host, name)
-        value = self._base.get(name)
+        value = self.base.get(name)
         return value.seen_by(partial(watched, on_read=self._on_read)) if isinstance(value, HostVars) else value
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._base, name)

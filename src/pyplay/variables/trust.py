@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.reads import is_data, restricts_data
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, mark_trusted, origin_of
 from pyplay.templating.accumulation import accumulation_of
-from pyplay.templating.scope import MISSING, ScopeWrapper
+from pyplay.templating.scope import MISSING, ScopeWrapper, unwrapped
 from pyplay.templating.templar import Templar
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
@@ -126,6 +126,6 @@ class _WatchedScope(ScopeWrapper):
 
     def _is_trusted_scalar(self, name: str, raw: Any) -> bool:
         """Whether `raw` is a number or boolean from a user's file. Unlike strings, these carry no mark of trust."""
-        base = self.base
+        base = unwrapped(self.base)
         source = base.source_of(name) if isinstance(raw, (int, float)) and isinstance(base, VariableScope) else None
         return source is not None and source.origin is not None

@@ -22,7 +22,8 @@ from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable
+    from collections.abc import Callable, Generator, Iterable, Mapping
+    from contextlib import AbstractContextManager
 
 T = TypeVar("T")
 Question = tuple[Any, ...]
@@ -90,7 +91,7 @@ def plain(value: Any) -> Any:
     return str.__str__(os.fsdecode(value)) if isinstance(value, (str, bytes, os.PathLike)) else value  # pyright: ignore[reportUnknownArgumentType]  # any
 
 
-class NotingView:
+class NotingView(inputs.InputView):
     """A relay's `InputView`. It is the run's `own`, but adds each read to the bundle that is being made, if any.
 
     Paths for which `is_installed` holds are left out, because the worker has its own copy of pyplay.
@@ -98,9 +99,7 @@ class NotingView:
 
     def __init__(self, own: inputs.InputView, is_installed: Callable[[str], bool]) -> None:
         self._own, self._is_installed = own, is_installed
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._own, name)
+        self.is_live, self.is_remote, self.began = own.is_live, own.is_remote, own.began
 
     def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
         """See `InputView`."""
@@ -121,6 +120,44 @@ class NotingView:
     def read_ahead(self, topic: str, *args: Any) -> None:
         """See `InputView`. The reads follow, so the worker need not announce them."""
         self.on_controller(announced, topic, *plain(args))
+
+    # The rest is passed on unchanged.
+
+    def getcwd(self) -> str:
+        """See `InputView`."""
+        return self._own.getcwd()
+
+    def environ(self) -> Mapping[str, str]:
+        """See `InputView`."""
+        return self._own.environ()
+
+    def answer(self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
+        """See `InputView`."""
+        return self._own.answer(question, ask, varies=varies)
+
+    def live(self) -> AbstractContextManager[object]:
+        """See `InputView`."""
+        return self._own.live()
+
+    def circumstances(self) -> Callable[[], AbstractContextManager[object]]:
+        """See `InputView`."""
+        return self._own.circumstances()
+
+    def continuation(self) -> Callable[[Any], AbstractContextManager[object]]:
+        """See `InputView`."""
+        return self._own.continuation()
+
+    def without_files(self) -> inputs.InputView:
+        """See `InputView`."""
+        return self._own.without_files()
+
+    def take_records(self) -> Mapping[str, Any] | None:
+        """See `InputView`."""
+        return self._own.take_records()
+
+    def add_records(self, records: Mapping[str, Any]) -> None:
+        """See `InputView`."""
+        self._own.add_records(records)
 
 
 @contextmanager

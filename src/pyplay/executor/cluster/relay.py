@@ -15,7 +15,7 @@ from contextlib import nullcontext, suppress
 from functools import partial
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.executor import Notice
 from pyplay.diagnostics.model import Severity
@@ -69,7 +69,7 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
     inputs.view().take_records()  # the controller already has them
     # A plan's mode would check each lookup a second time.
     planned, log = is_planned(worker_inputs.options), fds[0]
-    noting_view = cast("inputs.InputView", NotingView(inputs.view(), is_installed))
+    noting_view = NotingView(inputs.view(), is_installed)
     view = inputs.install(noting_view)
     with noting() as bundle:  # the session sets itself up in the same way
         setup = setup_of(replace(worker_inputs, mode=PLAIN_MODE) if planned else worker_inputs, log)

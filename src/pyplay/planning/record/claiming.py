@@ -15,6 +15,7 @@ from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.record.routes import route_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
+from pyplay.templating.scope import unwrapped
 from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
@@ -73,9 +74,8 @@ class Claimant:
 
     def take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
         """Note how the item connects, and as which user."""
-        item, scope = self._item, self._item.base.scope
-        # `route_of` needs the plain variables of the target. The item's own are another host's under `delegate_to`, and
-        # are wrapped if the item is evaluated ahead of its turn.
+        item, scope = self._item, unwrapped(self._item.base.scope)
+        # `route_of` needs the plain variables of the target. The item's own are another host's under `delegate_to`.
         if item.outcome.delegate or not isinstance(scope, VariableScope):
             scope = item.context.variables.templar(item.target, item.play, item.task).scope
         self.route = route_of(item.task, connection, become, scope)

@@ -15,7 +15,7 @@ from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.source.reads import is_data
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.own_variables import for_option
-from pyplay.templating.scope import MISSING
+from pyplay.templating.scope import MISSING, unwrapped
 from pyplay.templating.syntax import is_template
 from pyplay.variables.scope import VariableScope
 from pyplay.variables.trust import resolve_tracking_data
@@ -57,8 +57,8 @@ def defined_names(scope: Scope, overlay: Mapping[str, Any]) -> set[str]:
 
     The default values that a scope provides to templates (for `ansible_host` and others) do not count as set.
     """
-    if isinstance(scope, VariableScope):
-        names = scope.defined(CONNECTION_VARIABLES)
+    if isinstance(layers := unwrapped(scope), VariableScope):
+        names = layers.defined(CONNECTION_VARIABLES)
     else:
         names = {name for name in CONNECTION_VARIABLES if scope.get(name) is not MISSING}
     return names | (overlay.keys() & CONNECTION_VARIABLES)
