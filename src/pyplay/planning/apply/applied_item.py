@@ -9,6 +9,9 @@ A step is not *settled* if an earlier task may affect what the plan saw for it. 
 differ, so only the known values of its outcome must match.
 
 Before a change, its *intents* are written to the ledger, so that a crash cannot leave the change unrecorded.
+
+With *look-ahead*, a task starts before the host's earlier tasks have ended. `refuse_ahead()` marks the work that must
+not be done so early. A task that is ahead gives up there, and runs in its turn.
 """
 
 from __future__ import annotations
@@ -21,7 +24,7 @@ from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.ledger.resources.model import ResourceId, text_digest
+from pyplay.ledger.resources.model import Resource, ResourceId, text_digest
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import DeviceCheck
 from pyplay.planning.apply.observations import inventory_of, is_forced, may_write_anywhere
@@ -120,14 +123,16 @@ class AppliedItem:
     def __init__(self, recorder: ItemRecorder, checks: TaskChecks, rules: ItemRules | None) -> None:
         self._recorder, self._item, self._checks, self._rules = recorder, recorder.item, checks, rules
         self._approvals, self._apply_options, self._exemption = checks.approvals, checks.options, checks.exemption
+        self._planned_step: Step | None = None  # the step with whose calls the item's calls are compared
         self._reference: Step | None = None  # the step with whose result the item's result is compared
-        # the planned calls that have not been made yet; each is used at most once
+        self._settled = True  # whether the state before the change must match the plan, too
+
+        # The planned calls that have not been made yet, by `_call_key`. Each is used at most once.
         self._planned_calls: dict[tuple[str, str], Call] = {}
-        self._announced: dict[int, Awaitable[None]] = {}  # by the id of a planned call, the write of its intents
         self._last_planned_call: Call | None = None
-        self._planned_step: Step | None = None
-        self._settled = True
-        self._attempted = False
+        self._announced: dict[int, Awaitable[None]] = {}  # by the id of a planned call, the write of its intents
+
+        self._attempted = False  # only the first attempt of a task with `until` has a planned step
         self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
         self._confirmed: bool | None = None  # whether the ledger has the step; None until a call has gone as planned
         self._halt: HaltError | None = None
@@ -136,6 +141,7 @@ class AppliedItem:
 
     async def run(self) -> ItemOutcome:
         """Run the item. `ignore_errors` does not apply to a contradiction."""
+        # Each `around_` hook wraps one stage of an ordinary run, and gets that stage as `proceed`.
         parts = ItemParts(
             around_attempts=(self._compare_result,),
             action_options=self._recorder.note_options,
@@ -144,12 +150,13 @@ class AppliedItem:
             find_unchanged=find_unchanged,
         )
         parts = self._rules.around(parts) if self._rules else parts
-        ended = await self._recorder.run(self._recorder.following_ids(parts), self._steps)
-        ended.ignore_errors &= not ended.halts
-        return ended
+        item_outcome = await self._recorder.run(self._recorder.following_ids(parts), self._steps)
+        if item_outcome.halts:
+            item_outcome.ignore_errors = False
+        return item_outcome
 
     def _steps(self) -> tuple[Step, ...]:
-        """Return the steps that tell the controller what the item has done."""
+        """Return the steps that tell the controller what the item has done. An `inert` step changed nothing."""
         # The ledger has already recorded this step, so a minimal step is enough.
         if self._confirmed and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
@@ -174,21 +181,22 @@ class AppliedItem:
     def _is_inert(self, answer: Result | None) -> bool:
         """Whether there is evidence that the last attempt has changed nothing. `answer` is None if it has raised."""
         item, step = self._item, self._reference
-        row = traits_of(item.task.resolved_action)
-        if step and (step.verdict is Verdict.READ or (step.harmless and step.expected is Expectation.UNCHANGED)):
+        action_traits = traits_of(item.task.resolved_action)
+        is_harmless = step is not None and step.harmless and step.expected is Expectation.UNCHANGED
+        if is_harmless or (step is not None and step.verdict is Verdict.READ):
             return True  # the plan itself was allowed to run it
         if self._device.has_failed_probe:
             return True
-        if row.writes_here or item.context.names.action_plugin(item.task) is not None:
+        if action_traits.writes_here or item.context.names.action_plugin(item.task) is not None:
             return False  # it can act without a call to the host
         if all(status.state is CallState.NOT_STARTED for status in item.sent):
             return True  # as after a wrong password for the vault, the login or become
         # "Not changed" is no evidence if it comes from a third-party module, which has no `name`, or from `uri`.
-        tells_of_changes = row.may_manage and row.name not in ("", "uri")
+        tells_of_changes = action_traits.may_manage and action_traits.name not in ("", "uri")
         return tells_of_changes and answer is not None and not (answer.get("changed") or answer.get("failed"))
 
     async def _compare_result(self, proceed: RunAttempts, attempts: int) -> Result:
-        """Run the attempts. If their result differs from the plan's, keep its versions for the task."""
+        """Run the attempts. If their result differs from the plan's, keep both for later checks (see `rereads`)."""
         result = await proceed(attempts)
         if self._reference is None or self._item.outcome.halts or result.get("unreachable"):
             return result
@@ -197,11 +205,18 @@ class AppliedItem:
         if reread is None:
             return result
         self._checks.rereads[self._recorder.position] = reread
-        if facts := list(reread.of_facts()):
-            stored = {each.name: each.stored for each in facts if each.stored is not ABSENT}
-            owner, versions = self._item.facts_owner, {each.key: each for each in facts}
-            self._item.loop_state.store.merge({"facts": {owner: stored}, VERSIONS: {owner: versions}})
+        self._store_facts(reread)
         return dict(reread.stored)
+
+    def _store_facts(self, reread: Reread) -> None:
+        """Store the facts that differ from the plan's, along with their planned and fresh versions."""
+        facts = list(reread.of_facts())
+        if not facts:
+            return
+        values = {fact.name: fact.stored for fact in facts if fact.stored is not ABSENT}
+        versions = {fact.key: fact for fact in facts}
+        host = self._item.facts_owner
+        self._item.loop_state.store.merge({"facts": {host: values}, VERSIONS: {host: versions}})
 
     async def _mark_renewed(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action. If it replaces its resource, it counts as changed whatever the module says."""
@@ -211,7 +226,8 @@ class AppliedItem:
 
     async def _act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Find the item's step, and run the action as far as the step asks for it."""
-        is_retry, self._attempted = self._attempted, True
+        is_retry = self._attempted
+        self._attempted = True
         step = None if is_retry or not contacts_host(call.task) else self._find_planned_step(call.args)
         if step is None:
             return await proceed(call)
@@ -227,18 +243,21 @@ class AppliedItem:
             answer = to_stored(step.answer)  # a copy
             await self._verify_failure(call, step, answer.pop(LACKS, None))
             return answer
-        # The host is not asked: the planned calls and result stand in for the real ones.
         if self._apply_options.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
-            ledger_view = self._recorder.ledger_view
-            binding = ledger_view.planned_binding(step.scope or self._item.host) if ledger_view else ""
-            self._recorder.calls = [replace(each, binding=binding) for each in step.calls]
-            self._recorder.claimant.route = step.route
-            return to_stored(step.result or {"changed": False})
+            return self._answer_from_plan(step)
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._verify_unchanged(call)
         self._planned_step = self._reference = step
         self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
         return await proceed(call)
+
+    def _answer_from_plan(self, step: Step) -> Result:
+        """Return the planned result without asking the host, and record the planned calls as if they were made."""
+        ledger_view = self._recorder.ledger_view
+        binding = ledger_view.planned_binding(step.scope or self._item.host) if ledger_view else ""
+        self._recorder.calls = [replace(call, binding=binding) for call in step.calls]
+        self._recorder.claimant.route = step.route
+        return to_stored(step.result or {"changed": False})
 
     async def _remove_replaced(self, step: Step) -> Step:
         """Remove the resources that `step` replaces, and return the step to check the item against.
@@ -249,9 +268,11 @@ class AppliedItem:
         rules = self._rules
         if rules is None or (removed := await _begin_replacement(self._recorder, rules, step)) is None:
             return step
+        if removed.status is Status.LEFT:
+            raise _contradiction([removed.reason])
         if removed.status is not Status.DONE:
-            raise _contradiction([removed.reason]) if removed.status is Status.LEFT else ActionRefused(removed.reason)
-        self._settled = False
+            raise ActionRefused(removed.reason)
+        self._settled = False  # the plan saw the host before this removal
         return _after_removal(step) if rules.is_renewed else step
 
     async def _verify_unchanged(self, call: ActionCall) -> dict[str, Any]:
@@ -271,12 +292,14 @@ class AppliedItem:
         """
         if lacks:
             refuse_ahead()
-            remote, need = self._item.context.remote(self._recorder.probe_request()), ResourceId(*lacks)
-            found = await examine(remote, *observing_call([need], {need: {"content": False}}), Terms())
-            if any(each.before is not None for each in found.resources):
-                raise _contradiction([f"the {need.kind} {need.identity} was missing in the plan, but now exists"])
-        elif step.calls and step.calls[-1].failed and not (await self._in_check_mode(call)).get("failed"):
-            raise _contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
+            remote, missing = self._item.context.remote(self._recorder.probe_request()), ResourceId(*lacks)
+            finding = await examine(remote, *observing_call([missing], {missing: {"content": False}}), Terms())
+            if any(resource.before is not None for resource in finding.resources):
+                raise _contradiction([f"the {missing.kind} {missing.identity} was missing in the plan, but now exists"])
+        elif step.calls and step.calls[-1].failed:
+            answer = await self._in_check_mode(call)
+            if not answer.get("failed"):
+                raise _contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
 
     async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:
         refuse_ahead()  # the call bypasses look-ahead, so that no later task starts on the strength of its success
@@ -290,7 +313,8 @@ class AppliedItem:
         """
         steps = self._approvals.candidates(self._item.host, self._item.task.address, self._recorder.position)
         status = self._approvals.host(self._item.host).status
-        if status is not HostStatus.PLANNED and not (steps and steps[0].verdict is Verdict.READ):
+        is_planned_read = bool(steps) and steps[0].verdict is Verdict.READ
+        if status is not HostStatus.PLANNED and not is_planned_read:
             make_result = outcome.unreachable if status is HostStatus.UNREACHABLE else outcome.failure
             raise HaltError(make_result(f"The host is skipped because it is {status} in the plan."))
         actual = to_stored(args)
@@ -303,7 +327,8 @@ class AppliedItem:
             raise _contradiction(["the plan does not include this task for this host", *causes])
         if not matching:
             raise _contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
-        step, self._device.steps = matching[0], matching
+        self._device.steps = matching
+        step = matching[0]
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         self._settled = step.settled or self._apply_options.strict
@@ -337,6 +362,7 @@ class AppliedItem:
             )
 
         if is_ahead() and _only_writes_content(planned):
+            # Leave the write to look-ahead, which does it before it sends the call.
             cast("CallPosition", self._item.gate).preparation = partial(announce, planned)
             return
         refuse_ahead()  # after a crash, nobody could tell whether the host had got as far as this call
@@ -345,7 +371,8 @@ class AppliedItem:
         if id(planned) not in self._announced:
             following = (each for each in self._planned_calls.values() if id(each) not in self._announced)
             calls = [planned, *islice(following, _CALLS_PER_WRITE - 1)]
-            self._announced |= dict.fromkeys(map(id, calls), announce(*calls))
+            write = announce(*calls)
+            self._announced.update({id(covered): write for covered in calls})
         await self._announced[id(planned)]
 
     async def _announce_unplanned(self, call: RemoteCall) -> None:
@@ -366,14 +393,20 @@ class AppliedItem:
     async def _call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make a call and record it, unless it went as planned and the ledger already has its step."""
         finding = await self._recorder.send(call, self._examine)
-        step, ledger_view, claimant = self._planned_step, self._recorder.ledger_view, self._recorder.claimant
+        step, ledger_view = self._planned_step, self._recorder.ledger_view
         if step and ledger_view and finding.is_as_approved and self._confirmed is None:
-            actual = self._item.task.address, claimant.key(), claimant.route, claimant.machine
-            same = (step.address, step.key, step.route, step.scope or self._item.host) == actual
-            self._confirmed = same and ledger_view.is_recorded(str.__str__(self._item.host), step)
+            host = str.__str__(self._item.host)
+            self._confirmed = self._has_identity_of(step) and ledger_view.is_recorded(host, step)
         if not (finding.is_as_approved and self._confirmed):
             self._recorder.record(call, finding)
         return finding.result
+
+    def _has_identity_of(self, step: Step) -> bool:
+        """Whether this is the same task and loop item as in `step`, and reaches the same machine in the same way."""
+        claimant = self._recorder.claimant
+        actual = self._item.task.address, claimant.key(), claimant.route, claimant.machine
+        planned = step.address, step.key, step.route, step.scope or self._item.host
+        return actual == planned
 
     async def _examine(self, call: RemoteCall) -> Finding:
         """Send `call` along with its planned call. Raises HaltError if the host finds a contradiction."""
@@ -386,7 +419,10 @@ class AppliedItem:
         approved = self._planned_calls.pop(_call_key(call.name, call.args), None)
         # An async job reports a contradiction in a later status call.
         self._last_planned_call = approved or self._last_planned_call
-        await (self._announce_planned(call, approved) if approved else self._announce_unplanned(call))
+        if approved:
+            await self._announce_planned(call, approved)
+        else:
+            await self._announce_unplanned(call)
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
         terms = Terms(
             job=self._recorder.job,
@@ -401,8 +437,9 @@ class AppliedItem:
         if finding.contradicted and approved is not None and self._may_find_other_lines(approved):
             refuse_ahead()
             remote = self._item.context.remote(self._recorder.probe_request())
-            again = await examine(remote, call.name, call.args, Terms(), **call.options)
-            finding = finding if again.result.get("changed") or again.result.get("failed") else again
+            recheck = await examine(remote, call.name, call.args, Terms(), **call.options)
+            if not recheck.result.get("changed") and not recheck.result.get("failed"):
+                finding = recheck
         if finding.contradicted:
             self._halt = _contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
@@ -414,7 +451,8 @@ class AppliedItem:
         A command with `changed_when: false` leaves later steps settled, but may write. That must not stop a task which
         still has nothing to change.
         """
-        if planned.changed or self._apply_options.strict or all(each.id.kind != "part" for each in planned.resources):
+        edits_part_of_file = any(resource.id.kind == "part" for resource in planned.resources)
+        if planned.changed or self._apply_options.strict or not edits_part_of_file:
             return False
         actions = (step for step in self._earlier_steps() if step.verdict is Verdict.ACTION)
         return any(traits_of(step.action).text == "command" for step in actions)
@@ -425,8 +463,12 @@ class AppliedItem:
     def _inventories(self, planned: Call) -> dict[ResourceId, Mapping[str, Any]]:
         """Return what the directories held that the call removes, unless an earlier task may have added to them."""
         is_settled = self._settled and self._planned_step is not None and self._planned_step.settled
-        pairs = ((each.id, inventory_of(each, self._apply_options.planned_at)) for each in planned.resources)
-        inventories = {key: inventory for key, inventory in pairs if inventory and is_settled}
+        if not is_settled:
+            return {}
+        inventories: dict[ResourceId, Mapping[str, Any]] = {}
+        for resource in planned.resources:
+            if inventory := inventory_of(resource, self._apply_options.planned_at):
+                inventories[resource.id] = inventory
         # If an earlier step may have edited the files, only their names must match. `first_check` has compared their
         # versions before that step ran.
         if inventories and any(map(may_write_anywhere, self._earlier_steps())):
@@ -449,7 +491,8 @@ class AppliedItem:
         """Return the lines that say how the host differs from `planned`, with a diff where one may be shown."""
         if planned is None:
             return ["the job did nothing, because the host no longer matches the plan"]
-        lines, step = describe_mismatch(planned, finding.resources, settled=self._settled), self._planned_step
+        lines = describe_mismatch(planned, finding.resources, settled=self._settled)
+        step = self._planned_step
         shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
         has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
         if step and has_diff and shows_diffs and not self._checks.hides_values():
@@ -464,12 +507,18 @@ def _only_writes_content(planned: Call) -> bool:
 
     A validator may take any time, and the calls behind it would meanwhile have intents.
     """
-    changes = (each for each in planned.resources if each.changes)
-    return not planned.args.get("validate") and all(
-        each.id.kind == "path"
-        and (each.after or {}).get("content") not in (None, _NO_CONTENT, (each.before or {}).get("content"))
-        for each in changes
-    )
+    if planned.args.get("validate"):
+        return False
+    return all(_gets_new_content(resource) for resource in planned.resources if resource.changes)
+
+
+def _gets_new_content(resource: Resource) -> bool:
+    """Whether `resource` is a file whose planned content is known, not empty, and not what it has now."""
+    if resource.id.kind != "path":
+        return False
+    old_digest = (resource.before or {}).get("content")
+    new_digest = (resource.after or {}).get("content")
+    return new_digest not in (None, _NO_CONTENT, old_digest)
 
 
 def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:
@@ -480,30 +529,33 @@ def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:
 
 async def _begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
     """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none."""
-    planned, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
-    if SPREAD_FROM in step.lifecycle:
+    replacement, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
+    if SPREAD_FROM in step.lifecycle:  # the task has `create_before_destroy` only because another task has it
         recorder.rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
-    if planned is None or ledger_view is None or recorder.is_check_mode:
+    if replacement is None or ledger_view is None or recorder.is_check_mode:
         return None
-    exact = step.address == item.task.address
+    is_same_address = step.address == item.task.address
     # Check the triggers again. Even a trigger that was certain in the plan does not fire if the watched task failed
     # and the host continued.
-    if planned.watches and not ledger_view.lifecycle.history.has_fired(item.host, planned.watches, exact=exact):
+    if replacement.watches and not ledger_view.lifecycle.history.has_fired(
+        item.host, replacement.watches, exact=is_same_address
+    ):
         return None
-    outcome = None
-    if planned.removes_first and planned.removals:
+    removed = None
+    if replacement.removes_first and replacement.removals:
         from pyplay.planning.remove.removal_calls import remove_replaced  # noqa: PLC0415  # rarely needed
 
         # Another host may have recorded a resource at an endpoint. Only its machine gets the recorded arguments.
-        machine = planned.removals[0].machine
+        machine = replacement.removals[0].machine
         target = item.target if machine == recorder.machine() else machine
         access = DirectAccess(item.context, item.task, item.host, target)
-        outcome = await remove_replaced(ledger_view.ledger, planned.removals, access)
-        for text in outcome.complaints:
+        removed = await remove_replaced(ledger_view.ledger, replacement.removals, access)
+        for text in removed.complaints:
             item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
-    if outcome is None or outcome.status is Status.DONE:
-        rules.is_renewed, recorder.replacement = planned.forced, replace(planned, sure=True)
-    return outcome
+    if removed is None or removed.status is Status.DONE:
+        rules.is_renewed = replacement.forced
+        recorder.replacement = replace(replacement, sure=True)
+    return removed
 
 
 def _after_removal(step: Step) -> Step:

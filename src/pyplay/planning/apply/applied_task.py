@@ -13,7 +13,6 @@ A task that the plan could not predict is *exempt* from the checks (see `unplann
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.outcome import without_internal_keys
@@ -62,17 +61,21 @@ class AppliedTask(TaskHooks):
     ) -> None:
         self._run, self._recorder, self._action_run = run, TaskRecorder(run, ledger_view), action_run
         store: Store | None = getattr(run.context.variables, "store", None)  # a trigger's action has none
+        # The trail finds the changed reads on which the task depends. Until a variable has versions, there are none.
         trail = ReadTrail(store) if store is not None and VERSIONS in store.used else None
         # Both the exemption and the trail depend on which variables the task's templates read.
         run.base = exemption.watching(run.base)
         run.base = trail.watching(run.base) if trail else run.base
-        self._checks = TaskChecks(run, approvals, options, exemption, trail, {})
-        self._deviations = trail and DeviationCheck(run, trail, approvals)
+        self._checks = TaskChecks(run, approvals, options, exemption, trail, rereads={})
+        self._deviations = DeviationCheck(run, trail, approvals) if trail else None
 
     async def run(self) -> TaskResult:
         """Run the task, and add the versions of its variables to its result."""
         with self._recorder.replay_key():
-            return self.skipped() or self._with_versions(self._mark_if_exempt(await self._recorder.run_items(self)))
+            if skipped := self.skipped():
+                return skipped
+            result = await self._recorder.run_items(self)  # calls `evaluate_loop` and `run_item`
+            return self._with_versions(self._mark_if_exempt(result))
 
     # -- 1. before it runs ---------------------------------------------------------------------------------------
 
@@ -82,15 +85,19 @@ class AppliedTask(TaskHooks):
         Otherwise return None, so that the task takes the long way and `evaluate_loop` reports the deviation.
         """
         result = self._recorder.skipped()
-        with suppress(BlockingLookup):
+        if result is None:
+            return None
+        try:
             # `[{}]` is a single item without loop variables.
-            if result is not None and not (self._deviations and without_blocking(self._deviation_lines, [{}])):
-                return self._mark_if_exempt(result)
-        return None
+            deviates = self._deviations is not None and without_blocking(self._deviation_lines, [{}])
+        except BlockingLookup:  # only the long way can wait for a lookup
+            return None
+        return None if deviates else self._mark_if_exempt(result)
 
     async def evaluate_loop(self, proceed: Callable[[], Awaitable[Loop | None]]) -> Loop | None:
-        """Return the task's loop. If the task deviates from the plan, make a contradiction its only outcome instead."""
-        loop, run = await proceed(), self._run
+        """Return the task's loop. If the task deviates from the plan, fail it and stop its host instead."""
+        run = self._run
+        loop = await proceed()
         if self._deviations is None:
             return loop
         items: list[Variables] = list(loop.variables()) if loop else []
@@ -105,10 +112,10 @@ class AppliedTask(TaskHooks):
     def _deviation_lines(self, items: Sequence[Variables]) -> list[str]:
         """Return how the task deviates and why, or [] if it matches the plan or is allowed to deviate."""
         checks, host = self._checks, self._run.host
-        found = self._deviations and self._deviations.find(items, checks.hides_values)
-        if not found or checks.exemption.granted or not checks.approvals.binds(host, self._run.play.address):
+        deviation = self._deviations.find(items, checks.hides_values) if self._deviations else None
+        if not deviation or checks.exemption.granted or not checks.approvals.binds(host, self._run.play.address):
             return []
-        return found.lines + checks.causes(volatile=found.by_condition)
+        return deviation.lines + checks.causes(volatile=deviation.by_condition)
 
     # -- 2. its items --------------------------------------------------------------------------------------------
 
@@ -116,7 +123,7 @@ class AppliedTask(TaskHooks):
         """Apply `item`. Its conditions see the loop item as the fresh values determine it."""
         recorder = self._recorder.recorder_of(item)
         item.overrides = self._deviations.fresh_variables(recorder.position) if self._deviations else None
-        rules = self._action_run and ItemRules(recorder, self._action_run, replaces=True)
+        rules = ItemRules(recorder, self._action_run, replaces=True) if self._action_run else None
         return AppliedItem(recorder, self._checks, rules).run()
 
     # -- 3. its result -------------------------------------------------------------------------------------------
@@ -131,12 +138,16 @@ class AppliedTask(TaskHooks):
     def _with_versions(self, finished: TaskResult) -> TaskResult:
         """Add the versions of what the task sets or registers to `finished`. Its items have added those of facts."""
         host = self._run.host
-        of_set_fact = self._deviations and self._deviations.versions(finished.store.get("set_facts", {}).get(host, {}))
-        versions = {each.key: each for each in (*(of_set_fact or ()), *self._registered_versions(finished))}
+        variables: list[Versions] = []
+        if self._deviations:
+            set_facts = finished.store.get("set_facts", {}).get(host, {})
+            variables += self._deviations.versions(set_facts)
+        variables += self._registered_versions(finished)
+        versions = {variable.key: variable for variable in variables}
         if not versions:
             return finished
-        by_host = finished.store.get(VERSIONS, {})
-        by_host = {**by_host, host: {**by_host.get(host, {}), **versions}}
+        by_host = dict(finished.store.get(VERSIONS, {}))
+        by_host[host] = {**by_host.get(host, {}), **versions}
         return replace(finished, store={**finished.store, VERSIONS: by_host})
 
     def _registered_versions(self, finished: TaskResult) -> Iterator[Versions]:
@@ -145,20 +156,23 @@ class AppliedTask(TaskHooks):
         if not rereads or finished.halts or (looped and "results" not in finished.result):
             return
         stored = without_internal_keys(finished.result)
-        whole = registered_versions(finished.register or f"{TASK}.result", stored, rereads, looped=looped)
+        whole_result = registered_versions(finished.register or f"{TASK}.result", stored, rereads, looped=looped)
         if finished.register:
-            yield whole
+            yield whole_result
         elif finished.register_vars and self._run.templates:  # `register` is a mapping from names to expressions
-            fresh, planned = (self._projected(each, looped=looped) for each in (whole.fresh, whole.planned))
+            fresh = self._projected(whole_result.fresh, looped=looped)
+            planned = self._projected(whole_result.planned, looped=looped)
             for name, value in finished.register_vars.items():
                 if (fresh[name], planned[name]) != (value, value):
-                    yield Versions("set_facts", name, value, fresh[name], planned[name], whole.reads)
+                    yield Versions("set_facts", name, value, fresh[name], planned[name], whole_result.reads)
 
     def _projected(self, result: Result, *, looped: bool) -> dict[str, Any]:
         """Return the variables that the task's `register` mapping derives from `result`."""
-        value = {"result": result["results"][-1] if looped else result, "polymorphic_result": result}
-        variables = {**self._run.loop_state.overlay, TASK: value | ({"loop_result": result} if looped else {})}
-        values, _errors = project(
-            self._run.base.with_vars({**variables, **self._run.last_item_vars}), self._run.templates
-        )
+        # The mapping's expressions read the result from the variable `_task`, as in `rc: _task.result.rc`.
+        task_variable = {"result": result["results"][-1] if looped else result, "polymorphic_result": result}
+        if looped:
+            task_variable["loop_result"] = result
+        run = self._run
+        templar = run.base.with_vars({**run.loop_state.overlay, TASK: task_variable, **run.last_item_vars})
+        values, _errors = project(templar, run.templates)
         return values

@@ -5,6 +5,10 @@ summary and to decide which replaced resources may be removed.
 
 The applier also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
 the conditions of `meta` tasks. And it knows whether anything may have changed, which uses up a saved plan.
+
+A *step* describes one task or loop item on one host. The plan holds the predicted steps, and each result brings the
+actual ones. They are matched by *address*, a name for a task that stays the same between runs. A step either changes
+resources or is an *action*, such as a command, whose effect is not known.
 """
 
 from __future__ import annotations
@@ -64,7 +68,7 @@ class ReplacementProgress:
         self.failed_hosts: set[str] = set()
 
     def result_received(self, task: Task, result: TaskResult) -> None:
-        """Process a result."""
+        """Note the changes of `result`, the replacements that it has started, and whether its host has failed."""
         self.history.add(result.host, steps_of(result))
         is_excused = result.ignored and not (task.lifecycle or traits_of(task.resolved_action).may_manage)
         if result.unreachable or (result.failed and not is_excused):
@@ -84,19 +88,23 @@ class Applier(Observer):
 
     def __init__(self, plan: Plan, store: Store, *, no_refresh: bool = False) -> None:
         self.plan, self._store = plan, store
-        self._has_acted = False
-        self.unshown: defaultdict[str, list[str]] = defaultdict(list)
-        self.answers: dict[tuple[str, str], object] = {}
+        self._approvals = Approvals(plan)  # finds the planned steps of a task
         self._first_check = FirstCheck(plan, no_refresh=no_refresh)
-        self._approvals = Approvals(plan)
+        self.unplanned = UnplannedTasks(plan)
+        self.replacing = ReplacementProgress() if any(plan.replacements) else None
+        self.answers: dict[tuple[str, str], object] = {}
+
+        # For the summary.
         self.changes: Counter[Change] = Counter()
         self.actions = self.failed_actions = 0
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
-        self.replacing = ReplacementProgress() if any(plan.replacements) else None
-        self.unplanned = UnplannedTasks(plan)
         self.contradicted: dict[str, TaskResult] = {}
+        self.unshown: defaultdict[str, list[str]] = defaultdict(list)
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by host and address: steps that ran
+
+        # For `may_have_acted`.
+        self._has_acted = False
         self._unanswered: dict[tuple[str, str], Task] = {}  # by host and address, the tasks whose outcome is unknown
         self._unsent: set[tuple[str, int]] = set()  # by host and id, the tasks that Ctrl-C has kept from their host
 
@@ -107,9 +115,10 @@ class Applier(Observer):
 
     def _is_inert(self, host: str, task: Task) -> bool:
         """Whether there is evidence that `task` has changed nothing on `host`, although it has not answered."""
-        row, address = traits_of(task.resolved_action), stable_address(task.address)
+        traits, address = traits_of(task.resolved_action), stable_address(task.address)
         steps = [step for step in self._approvals.host(host).steps if stable_address(step.address) == address]
-        if not row.name or row.writes_here or task.lifecycle or any(step.replacement for step in steps):
+        is_builtin = bool(traits.name)
+        if not is_builtin or traits.writes_here or task.lifecycle or any(step.replacement for step in steps):
             return False  # it can act outside its own calls to the host
         if (host, task.id) in self._unsent:
             return True
@@ -125,7 +134,7 @@ class Applier(Observer):
         self._unsent.update((task.host, task.task_id) for task in stopped if task.begun == 0)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
+        """Return the messages that send `task` to the workers, annotated with what the plan could not predict."""
         del iterator
         if not _only_reads(task):
             self._unanswered.update({(host, task.address): task for work in rounds for host in work.hosts})
@@ -141,10 +150,13 @@ class Applier(Observer):
         self._first_check.batch_began(context, play, iterator, hosts)
 
     def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
-        """Return a contradiction if a changed read gives the conditions of the meta task another value."""
+        """Return a result that stops `host`, if a changed read gives the `when` of the meta task another value.
+
+        For example, `meta: end_host` may depend on a `stat`, which now finds a file that the plan did not.
+        """
         approvals = self._approvals
         if (
-            VERSIONS not in self._store.used
+            VERSIONS not in self._store.used  # every read so far has found what the plan found
             or not approvals.binds(host, play.address)
             or approvals.own_steps(host, task.address, WHOLE_TASK)  # a meta task has a step only if it is undecided
             or self.unplanned.may_deviate(task, host)
@@ -153,12 +165,14 @@ class Applier(Observer):
         trail = ReadTrail(self._store)
         templar = trail.watching(variables.templar(host, play, task, connected=False))
         try:
-            planned, now = (_rehearsed(templar, task, view) for view in (View.PLANNED, View.FRESH))
+            planned = _rehearsed(templar, task, View.PLANNED)
+            now = _rehearsed(templar, task, View.FRESH)
         except (AuthorError, UnrecordedQuestion):
             return None
         if planned.holds == now.holds:
             return None
-        lines = [flipped((planned if now.holds else now).condition, holds_now=now.holds)]
+        false_condition = planned.condition if now.holds else now.condition
+        lines = [flipped(false_condition, holds_now=now.holds)]
         lines += explanation(trail.reads(), host, source_of(task), volatile=True, hidden=False)
         return TaskResult(
             host=host,
@@ -177,7 +191,7 @@ class Applier(Observer):
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Note what a result says about its host, and count its steps."""
         del iterator
-        if not result.in_doubt:
+        if not result.in_doubt:  # it is known whether the task has run
             self._unanswered.pop((result.host, task.address), None)
         self.unplanned.result_received(task, result)
         if not _only_reads(task):
@@ -195,26 +209,35 @@ class Applier(Observer):
         """Count the changes and actions of `result` for the summary, and the steps that ran for `not_applied`."""
         has_failed_trigger = any(_is_failed_trigger(task, step) for step in steps_of(result))
         for step in steps_of(result):
-            # The old resource is removed later, if at all, so count only the change to the new resource.
-            removes_later = step.replacement and step.replacement.change is Change.CREATE_THEN_REMOVE
-            self.changes.update(
-                resource.change if removes_later else _outcome_of(step, resource)
-                for resource in step.resources
-                if not self._is_duplicate(result.host, step, resource)
-            )
-            if removes_later:
-                new = (each for each in step.resources if step.change_of(each) is Change.CREATE_THEN_REMOVE)
-                self.successors[result.host] += sum(each.change is Change.CREATE for each in new)
-            self.failed_actions += _is_failed_trigger(task, step)
-            if step.replacement is None:
-                self.actions += _has_acted(task, result, step) or _is_failed_trigger(task, step)
-            elif step.replacement.removes_first:
-                self.actions += step.replacement.actions
+            self._count_changes(result.host, step)
+            self._count_actions(task, result, step)
             # An open-ended step only marks the task as unchecked, so it stands for no planned step.
-            ran = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
-            if has_failed_trigger:  # the trigger has run, and so has the task if it made its change
-                ran = ran or _is_failed_trigger(task, step) or any(each.changes for each in step.resources)
-            self._done[result.host][stable_address(step.address)] += ran
+            has_run = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
+            if has_failed_trigger and not has_run:  # the trigger has run, and so has the task if it made its change
+                has_run = _is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
+            if has_run:
+                self._done[result.host][stable_address(step.address)] += 1
+
+    def _count_changes(self, host: str, step: Step) -> None:
+        # Under `create_before_destroy`, the old resource is removed later, if at all. So only the new one counts here.
+        removes_later = step.replacement is not None and step.replacement.change is Change.CREATE_THEN_REMOVE
+        for resource in step.resources:
+            if not self._is_duplicate(host, step, resource):
+                change = resource.change if removes_later else _outcome_of(step, resource)
+                self.changes[change] += 1
+        if removes_later:
+            successors = (each for each in step.resources if step.change_of(each) is Change.CREATE_THEN_REMOVE)
+            self.successors[host] += sum(successor.change is Change.CREATE for successor in successors)
+
+    def _count_actions(self, task: Task, result: TaskResult, step: Step) -> None:
+        is_failed_trigger = _is_failed_trigger(task, step)
+        if is_failed_trigger:
+            self.failed_actions += 1
+        if step.replacement is None:
+            if _is_performed_action(task, result, step) or is_failed_trigger:
+                self.actions += 1
+        elif step.replacement.removes_first:
+            self.actions += step.replacement.actions
 
     def _note_unshown_changes(self, task: Task, result: TaskResult) -> None:
         """Add a line to `unshown` for each change in `result` that the plan did not show."""
@@ -222,7 +245,7 @@ class Applier(Observer):
         if result.check_mode or any(step.open_ended for step in steps):  # `unplanned` names the latter
             return
         for step in steps:
-            if _has_acted(task, result, step) or any(each.changes for each in step.resources):
+            if _is_performed_action(task, result, step) or any(each.changes for each in step.resources):
                 planned = self._approvals.own_steps(result.host, step.address, step.item)
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
                 self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
@@ -249,7 +272,9 @@ class Applier(Observer):
 
     @cached_property
     def _removing_addresses(self) -> set[str]:
-        return {stable_address(step.address) for _, step, each in self.plan.replacements if each.removes_first}
+        return {
+            stable_address(step.address) for _, step, replacement in self.plan.replacements if replacement.removes_first
+        }
 
     @cached_property
     def _failing_addresses(self) -> set[str]:
@@ -267,8 +292,10 @@ class Applier(Observer):
 
     def cut_off(self, host: str) -> list[Step]:
         """Return those of the steps `not_applied` whose task was sent to `host`, and not answered."""
-        tasks = {stable_address(address) for other, address in self._unanswered if other == host}
-        return [step for step in self.not_applied(host) if stable_address(step.address) in tasks] if tasks else []
+        unanswered = {stable_address(address) for task_host, address in self._unanswered if task_host == host}
+        if not unanswered:
+            return []
+        return [step for step in self.not_applied(host) if stable_address(step.address) in unanswered]
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not reach."""
@@ -277,14 +304,14 @@ class Applier(Observer):
         remaining: list[Step] = []
         for step in self.plan.hosts[host].steps:
             if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
-                task = stable_address(step.address)
-                done[task] -= 1
-                if done[task] < 0 and step.is_work:
+                address = stable_address(step.address)
+                done[address] -= 1
+                if done[address] < 0 and step.is_work:
                     remaining.append(step)
         return remaining
 
 
-def _has_acted(task: Task, result: TaskResult, step: Step) -> bool:
+def _is_performed_action(task: Task, result: TaskResult, step: Step) -> bool:
     """Whether `step` is an action that its host has carried out. Check mode and `changed_when` only report a change."""
     if step.verdict is not Verdict.ACTION or result.check_mode:
         return False
@@ -304,24 +331,25 @@ def _is_failed_trigger(task: Task, step: Step) -> bool:
 
 
 def _rehearsed(templar: Templar, task: Task, view: View) -> ConditionResult:
-    """Evaluate the `when` of `task` with the variables of `view`. See `deviations` for views and rehearsals."""
+    """Evaluate the `when` of `task` with the planned or the fresh values, without running any lookup again."""
     with Rehearsal(), viewing(view):
         return templar.check(task.when)
 
 
 def _only_reads(task: Task) -> bool:
     """Whether `task` changes nothing on a host. `changed_when: false` alone is no proof of that."""
-    row = traits_of(task.resolved_action)
-    if row.text == "command":
+    traits = traits_of(task.resolved_action)
+    if traits.text == "command":
         return task.check_mode is False and task.changed_when == (False,)
-    return not (row.may_manage or (row.reads and row.writes_here)) or row.waits
+    writes_on_controller = traits.reads and traits.writes_here  # as `fetch` does
+    return traits.waits or not (traits.may_manage or writes_on_controller)
 
 
 def _may_have_acted(task: Task, result: TaskResult) -> bool:
     """Whether `task` may have changed its host. A failure, or a `changed_when`, may hide a change."""
     if not result.in_doubt and all(step.inert for step in steps_of(result)):
         return False
-    if result.halts:
+    if result.halts:  # the apply has stopped the task, but earlier items or calls may have run
         return any(
             step.replacement or step.verdict is Verdict.ACTION or any(call.changed for call in step.calls)
             for step in steps_of(result)

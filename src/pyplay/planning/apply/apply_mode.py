@@ -43,6 +43,7 @@ class ApplyMode(RunMode):
         self, plan: Plan, options: ApplyOptions, tasks: Iterable[Task] = (), ledger_view: LedgerView | None = None
     ) -> None:
         self._plan, self._options, self._tasks, self.ledger_view = plan, options, list(tasks), ledger_view
+        # The rounds that `begin` keeps for `task_run`, by host and task id.
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
 
@@ -59,10 +60,10 @@ class ApplyMode(RunMode):
 
     @cached_property
     def _comparison_terms(self) -> ComparisonTerms:
-        options, tasks = self._options, {task.address: task for task in self._tasks}
+        options = self._options
         return ComparisonTerms(
             plan=self._plan,
-            tasks=tasks,
+            tasks={task.address: task for task in self._tasks},
             planned_at=options.planned_at,
             strict=options.strict,
             no_refresh=options.no_refresh,
@@ -87,8 +88,10 @@ class ApplyMode(RunMode):
         """Return `run` with the plan's checks around it. Under `strict`, reading a variable grants no exemption."""
         exemption = PlanExemption()
         if (work := self._open_ended_rounds.get((run.host, run.task.id))) is not None:
-            exemption = PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
-        action_run = partial(self._action_run, exemption) if run.task.lifecycle or self._replaces(run.task) else None
+            exempting_variables = () if self._options.strict else work.variables
+            exemption = PlanExemption(exempting_variables, unplanned=work.unplanned)
+        has_lifecycle = run.task.lifecycle or self._replaces(run.task)
+        action_run = partial(self._action_run, exemption) if has_lifecycle else None
         return AppliedTask(
             run,
             ledger_view,
@@ -99,6 +102,6 @@ class ApplyMode(RunMode):
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:
-        """Return the run of an action that a task triggers. It is checked against the plan only if the task is."""
+        """Return the run of a task's `action_trigger`. It is checked against the plan only if the task is."""
         run = TaskRun(context, action, host)
         return RecordedTask(run, None) if exemption.granted else self._checked(run, None)
