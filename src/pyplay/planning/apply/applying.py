@@ -21,7 +21,7 @@ from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.progress import ApplyProgress
-from pyplay.planning.apply.with_ledger import record_apply
+from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
@@ -79,12 +79,14 @@ def apply_plan(
     console.former_secrets = former_secrets(plan, project.secrets.mask)
     applier = Applier(plan, project.store, no_refresh=options.no_refresh)
     with record_apply(project, plan, locks, fingerprint) as recording:
-        mode = ApplyMode(plan, options, project.loader.tasks.values(), recording and recording.recorder.ledger_view)
         save = partial(write_pending, recording.ledger, recording.stack) if recording else None
-        pending = ApplyProgress(project, console, playbooks, applier, earlier=plan.owed, save=save)
-        if recording is not None:
-            recording.recorder.before_closing = pending.write
+        ledger_view = recording.recorder.ledger_view if recording else None
+        mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)
+        progress = ApplyProgress(project, console, playbooks, applier, earlier=plan.owed, save=save)
+        if recording is not None:  # the apply has a ledger
+            recording.recorder.before_closing = progress.write
             recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
+
         try:
             try:
                 code = run_playbooks(
@@ -93,12 +95,12 @@ def apply_plan(
                     playbooks,
                     project.caller.zygote,
                     mode=ReadLoggingMode(mode) if recording else mode,
-                    observer=pending,
+                    observer=progress,
                     observing=recording.recorder.observing if recording else nullcontext,
-                    tracking=pending.tracking,
+                    tracking=progress.tracking,
                 )
             finally:
-                pending.write()
+                progress.write()  # the pending handlers must survive an error, too
         except LedgerError as error:
             console.write_note("The ledger has stopped the apply. A task that was running may have finished since.\n")
             _write_summary(project, console, applier, error.exit_code)
@@ -107,23 +109,31 @@ def apply_plan(
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
             raise
+
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
+        # If the apply has changed nothing, the mark is taken back, and the plan can be used again.
         if recording is not None and not applier.may_have_acted and (code or not plan.has_work):
             recording.release_plan()
         if recording is not None and recording.recorder.changed:
             console.write_note(f"Recorded as run {recording.run}.\n")
         _write_summary(project, console, applier, code)
-        pending.end_includes(() if code else plan.hosts)
-        pending.write(finished=() if code or restricting_option(project) else plan.hosts)
+
+        progress.end_includes(() if code else plan.hosts)
+        is_partial_run = code or restricting_option(project)  # it has failed, or has an option such as `--tags`
+        progress.write(finished=() if is_partial_run else plan.hosts)
         if recording is not None:
-            if any(plan.replacements):
-                remover = Remover(project, console, recording.ledger)
-                code = _remove_old_resources(remover, applier, recording.stack, recording.run, code=code)
-            unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
-            code = prune(
-                project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
-            )
+            code = _run_removals(project, console, recording, applier, code=code)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
+
+
+def _run_removals(project: Project, console: Console, recording: ApplyRecording, applier: Applier, *, code: int) -> int:
+    """Remove the replaced resources, and then the *orphans*, which no task manages any more. Return the exit code."""
+    plan = applier.plan
+    if any(plan.replacements):
+        remover = Remover(project, console, recording.ledger)
+        code = _remove_old_resources(remover, applier, recording.stack, recording.run, code=code)
+    unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
+    return prune(project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers)
 
 
 def _items_from(project: Project, plan: Approvals, host: str, task_id: int, position: int) -> list[tuple[str, str]]:
@@ -138,11 +148,7 @@ def _write_summary(project: Project, console: Console, applier: Applier, code: i
 
 def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     """Yield the summary: the hosts that stopped, what was not applied or not planned, and the counts."""
-    for host, result in applier.contradicted.items():
-        yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
-        # A contradiction ends a loop, so it is in the result of the last item.
-        last = result.result.get("results", [result.result])[-1]
-        yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
+    yield from _contradiction_lines(applier)
     is_complete = True
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
@@ -155,13 +161,32 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     for host, names in applier.unplanned.changes.items():
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     yield from _unshown_lines(applier)
-    counts = {verb: sum(applier.changes[change] for change in changes) for verb, changes in _CHANGES_BY_VERB.items()}
+    heading = "Applied" if is_complete else "Applied apart from that"
+    yield f"{heading}: {_format_counts(applier, code)}."
+
+
+def _contradiction_lines(applier: Applier) -> Iterator[str]:
+    """Yield where each contradicted host has stopped, and why."""
+    for host, result in applier.contradicted.items():
+        yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
+        # A contradiction ends a loop, so it is in the result of the last item.
+        last_item = result.result.get("results", [result.result])[-1]
+        reasons = ["(hidden by no_log)"] if result.private else last_item[CONTRADICTION]
+        yield from (f"  {reason}" for reason in reasons)
+
+
+def _format_counts(applier: Applier, code: int) -> str:
+    """Return the totals of an apply whose tasks ended with `code`, such as "2 created, 1 updated"."""
+    counts: dict[str, int] = {}
+    for verb, kinds in _CHANGES_BY_VERB.items():
+        counts[verb] = sum(applier.changes[kind] for kind in kinds)
     # Under `create_before_destroy`, a new resource counts as a replacement only if the old one is to be removed.
     replaced = sum(count for host, count in applier.successors.items() if not applier.keeps_old_resources(host, code))
-    counts |= {"created": max(0, counts["created"] - replaced), "replaced": counts["replaced"] + replaced}
-    failed = f" ({applier.failed_actions} failed)" if applier.failed_actions else ""
+    counts["created"] = max(0, counts["created"] - replaced)
+    counts["replaced"] += replaced
     changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count)
-    yield f"Applied{'' if is_complete else ' apart from that'}: {with_actions(changes, applier.actions)}{failed}."
+    failed = f" ({applier.failed_actions} failed)" if applier.failed_actions else ""
+    return with_actions(changes, applier.actions) + failed
 
 
 def _unshown_lines(applier: Applier) -> Iterator[str]:
@@ -228,14 +253,12 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
     Their `replace_triggered_by` trigger has fired and will not fire again. The next apply replaces a tainted resource
     even without a trigger.
     """
-    missed = {
-        key_of(host, step, resource)
-        for host, step, replacement in plan.replacements
-        if (host, stable_address(step.address), step.item) not in replacing.started
-        and replacing.history.has_fired(host, replacement.watches)
-        for resource in step.managed
-        if resource.id in replacement.resources
-    }
+    missed: set[Key] = set()
+    for host, step, replacement in plan.replacements:
+        has_started = (host, stable_address(step.address), step.item) in replacing.started
+        if not has_started and replacing.history.has_fired(host, replacement.watches):
+            due = (resource for resource in step.managed if resource.id in replacement.resources)
+            missed.update(key_of(host, step, resource) for resource in due)
     for scope in {key.scope for key in missed}:
         update(ledger, partial(_taint_batch, ledger, scope, missed))
 

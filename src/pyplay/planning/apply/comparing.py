@@ -5,6 +5,9 @@ stops before the first task instead of half-way.
 
 The resources are read by name, with one call for each way of logging in. A resource that cannot be read by name, such
 as a git checkout, is probed again with its planned call. Whatever cannot be probed yet is left to its task's own check.
+
+A *probe* is a module call in check mode, and an *observation* is one resource as a probe of the plan found it. A step's
+`scope` names its machine, if that is not the host itself. Its `route` has variables like `ansible_become_user`.
 """
 
 from __future__ import annotations
@@ -12,7 +15,7 @@ from __future__ import annotations
 import base64
 from collections import defaultdict
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.actions.base import ActionFailed
 from pyplay.contract.comparison import COMPARISON, Comparison, Mismatch
@@ -43,11 +46,17 @@ if TYPE_CHECKING:
     from pyplay.tasks.remote import TaskRemote
     from pyplay.tasks.task_run import TaskRun
 
-_Group: TypeAlias = "tuple[TaskRemote, list[Observation]]"
-
 _CANNOT_PROBE = (AuthorError, BecomeError, HostUnreachable, RunnerError)
 _MAX_PER_CALL = 10_000
 _MAX_DIFFS = 3
+
+
+class _Group(NamedTuple):
+    """The observations that one login on one machine can read."""
+
+    machine: str
+    remote: TaskRemote
+    observations: list[Observation]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -72,7 +81,7 @@ class ComparisonRun:
         self._run, self._context, self._task, self._host = run, run.context, run.task, run.host
         self._work, self._terms = work, terms
         self._mismatches: dict[tuple[str, ResourceId], Mismatch] = {}
-        self._unprobed: set[str] = set()
+        self._unprobed: set[str] = set()  # the machines that cannot be reached yet; a later play tries again
 
     def skipped(self) -> None:
         """Return None: a comparison is never skipped."""
@@ -81,11 +90,11 @@ class ComparisonRun:
         """If an earlier round found mismatches, stop the host. Otherwise compare it with the plan."""
         if self._work.found:
             return replace(await self._run.finish(halting_result(self._work.found)), halts=True)
-        for remote, observations in await self._groups():
+        for group in await self._groups():
             try:
-                await self._compare(remote, observations)
+                await self._compare(group)
             except _CANNOT_PROBE:
-                self._unprobed.add(observations[0].step.scope or self._host)
+                self._unprobed.add(group.machine)
         mismatches = (*self._mismatches.values(), *await self._compare_devices())
         report = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
         return TaskResult(host=self._host, task_id=self._task.id, result=report)
@@ -95,7 +104,9 @@ class ComparisonRun:
         mismatches: list[Mismatch] = []
         for step in filter(configures_device, self._terms.plan.hosts[self._host].steps):
             machine = step.scope or self._host
-            if machine not in self._work.machines - self._unprobed or (self._terms.no_refresh and not step.is_work):
+            if machine not in self._work.machines or machine in self._unprobed:
+                continue
+            if self._terms.no_refresh and not step.is_work:
                 continue
             try:
                 lines = await changed_commands(step, step.calls[0].args, self._context, self._remote_of(step).request)
@@ -103,22 +114,13 @@ class ComparisonRun:
                 self._unprobed.add(machine)  # further logins could lock the account
                 continue
             if lines:
-                mismatches.append(Mismatch(tuple(lines), step.address if step.once and step.scope else ""))
+                mismatches.append(_mismatch_of(step, lines))
         return mismatches
 
     async def _groups(self) -> list[_Group]:
         """Return the observations to compare, grouped by where and as whom their probes ran."""
-        by_step: defaultdict[tuple[str, str, str], list[Observation]] = defaultdict(list)
-        for each in observations_of(self._terms.plan.hosts[self._host], no_refresh=self._terms.no_refresh):
-            machine = each.step.scope or self._host
-            if machine in self._work.machines and (machine, each.resource.id) not in self._work.left_out:
-                task = self._task_of(each.step)
-                # Working out a connection is slow. Tasks without variables of their own share that of their role.
-                own = task.vars or task.block_vars or task.delegate_to
-                variables = str(task.id) if own else f"{task.play_id} {task.role and task.role.id}"
-                by_step[machine, variables, dumps(each.step.route)].append(each)
         groups: dict[object, _Group] = {}
-        for (machine, _, _), observations in by_step.items():
+        for (machine, _variables, _route), observations in self._by_connection_settings().items():
             remote = self._remote_of(observations[0].step)
             try:
                 connection, become = await remote.route()
@@ -127,17 +129,37 @@ class ComparisonRun:
                 continue
             # Only the controller is reached locally. Otherwise the connection does not lead where the plan's did.
             if (connection.kind == "local") == (machine == CONTROLLER):
-                _, members = groups.setdefault((machine, connection, become), (remote, []))
-                members.extend(observations)
+                group = groups.setdefault((machine, connection, become), _Group(machine, remote, []))
+                group.observations.extend(observations)
             else:
                 self._unprobed.add(machine)
         return list(groups.values())
+
+    def _by_connection_settings(self) -> dict[tuple[str, str, str], list[Observation]]:
+        """Return the observations to compare, by their machine, the owner of their variables, and their route.
+
+        Working out a connection is slow, so it is done only once for each of these keys.
+        """
+        by_settings: defaultdict[tuple[str, str, str], list[Observation]] = defaultdict(list)
+        for observation in observations_of(self._terms.plan.hosts[self._host], no_refresh=self._terms.no_refresh):
+            step = observation.step
+            machine = step.scope or self._host
+            if machine not in self._work.machines or (machine, observation.resource.id) in self._work.left_out:
+                continue
+            task = self._task_of(step)
+            if task.vars or task.block_vars or task.delegate_to:
+                variables_owner = str(task.id)
+            else:  # it has the same variables as the other tasks of its play and role
+                variables_owner = f"{task.play_id} {task.role.id if task.role else None}"
+            by_settings[machine, variables_owner, dumps(step.route)].append(observation)
+        return by_settings
 
     def _task_of(self, step: Step) -> Task:
         """Return the task of `step`. If an include has yet to load it, return the include."""
         address = step.address
         while address:
-            for name in (address, address.rpartition("[")[0]):
+            without_loop_item = address.rpartition("[")[0]
+            for name in (address, without_loop_item):
                 if name in self._terms.tasks:
                     return self._terms.tasks[name]
             address = address.rpartition(SEPARATOR)[0]
@@ -157,31 +179,32 @@ class ComparisonRun:
         planned = basis.machines.get(machine) if basis else None
         return not planned or (planned.get("binding") != MIXED and is_reached(planned, machine_identity))
 
-    async def _compare(self, remote: TaskRemote, observations: Sequence[Observation]) -> None:
-        """Note how the `observations`, which `remote` can all reach, differ from what is there now."""
-        found, machine_identity = await self._read_by_name(
-            remote, [each for each in observations if not each.resource.endpoint]
-        )
-        if not self._is_planned_machine(machine := observations[0].step.scope or self._host, machine_identity):
+    async def _compare(self, group: _Group) -> None:
+        """Note how the observations of `group` differ from what is there now."""
+        machine, remote, observations = group
+        # A resource with an `endpoint` is on a server or in a cloud, where only its own module can read it.
+        on_machine = [observation for observation in observations if not observation.resource.endpoint]
+        read_by_name, machine_identity = await self._read_by_name(remote, on_machine)
+        if not self._is_planned_machine(machine, machine_identity):
             self._unprobed.add(machine)
             return
         probes: dict[int, Mapping[ResourceId, Resource]] = {}  # by the id of a call, so that each is repeated once
         strict = self._terms.strict
-        for each in observations:
-            key = each.resource.id
-            if each.step.probes and each.call.binding != machine_identity.get("binding"):
+        for observation in observations:
+            resource_id = observation.resource.id
+            if observation.step.probes and observation.call.binding != machine_identity.get("binding"):
                 continue  # the plan has probed another machine: a task has yet to set the address
-            if key in found and not each.resource.endpoint:
-                differences = each.differences_from(found[key], strict=strict)
-            elif each.resource.change is Change.READ or each.call.failed or not each.step.route:
-                continue
+            if resource_id in read_by_name and not observation.resource.endpoint:
+                differences = observation.differences_from(read_by_name[resource_id], strict=strict)
+            elif observation.resource.change is Change.READ or observation.call.failed or not observation.step.route:
+                continue  # it is left to its task's own check
             else:
-                if id(each.call) not in probes:
-                    probes[id(each.call)] = await self._probe_again(each)
-                again = probes[id(each.call)].get(key)
-                differences = each.differences(again.before, exact=True, strict=strict) if again else []
-            if differences and (machine, key) not in self._mismatches:
-                self._mismatches[machine, key] = await self._mismatch(remote, each, differences)
+                if id(observation.call) not in probes:
+                    probes[id(observation.call)] = await self._probe_again(observation)
+                probed = probes[id(observation.call)].get(resource_id)
+                differences = observation.differences(probed.before, exact=True, strict=strict) if probed else []
+            if differences and (machine, resource_id) not in self._mismatches:
+                self._mismatches[machine, resource_id] = await self._mismatch(remote, observation, differences)
 
     async def _mismatch(self, remote: TaskRemote, observation: Observation, lines: list[str]) -> Mismatch:
         """Return the mismatch that reports `lines`. `no_log` hides them, and only the first few get a diff."""
@@ -192,27 +215,28 @@ class ComparisonRun:
             lines = lines + await self._edited_lines(remote, observation)
         if step.scope not in ("", CONTROLLER):
             lines = [f"on {step.scope}, {lines[0]}", *lines[1:]]
-        return Mismatch(tuple(lines), step.address if step.once and step.scope else "")
+        return _mismatch_of(step, lines)
 
     async def _read_by_name(
         self, remote: TaskRemote, observations: Sequence[Observation]
     ) -> tuple[dict[ResourceId, Resource], Mapping[str, Any]]:
         """Return those of the resources that can be read by name, and the identity of the machine that answered."""
         read_requests: defaultdict[ResourceId, dict[str, Any]] = defaultdict(lambda: {"content": False})
-        for each in observations:
-            request = read_requests[each.resource.id]
-            request["content"] |= "content" in (each.state or ())
-            if inventory := inventory_of(each.resource, self._terms.planned_at):
+        for observation in observations:
+            request = read_requests[observation.resource.id]
+            if "content" in (observation.state or ()):  # a file is hashed only if the plan has a digest to compare
+                request["content"] = True
+            if inventory := inventory_of(observation.resource, self._terms.planned_at):
                 request["inventory"] = inventory
-        keys, found = list(read_requests), dict["ResourceId", "Resource"]()
+        resource_ids = list(read_requests)
+        resources: dict[ResourceId, Resource] = {}
         machine_identity: JsonObject = {}
-        for start in range(0, len(keys), _MAX_PER_CALL):
-            finding = await examine(
-                remote, *observing_call(keys[start : start + _MAX_PER_CALL], read_requests), Terms(identify=True)
-            )
-            found.update((resource.id, resource) for resource in finding.resources)
+        for start in range(0, len(resource_ids), _MAX_PER_CALL):
+            module, args = observing_call(resource_ids[start : start + _MAX_PER_CALL], read_requests)
+            finding = await examine(remote, module, args, Terms(identify=True))
+            resources.update((resource.id, resource) for resource in finding.resources)
             machine_identity = finding.machine
-        return found, machine_identity
+        return resources, machine_identity
 
     async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""
@@ -232,7 +256,9 @@ class ComparisonRun:
         step, resource = observation.step, observation.resource
         content = None if resource.changes else (step.arguments or {}).get("content")
         task = self._task_of(step)
-        has_text = step.diffs or (isinstance(content, str) and (task.address, task.diff) == (step.address, None))
+        # An unchanged file has no diff in the plan, but its text may be the task's `content` argument.
+        may_show_content = task.address == step.address and task.diff is None
+        has_text = step.diffs or (isinstance(content, str) and may_show_content)
         if not (has_text and resource.id.kind in ("path", "part") and len(step.calls) == 1):
             return []
         with suppress(KeyError, TypeError, ValueError, *_CANNOT_PROBE):
@@ -242,3 +268,9 @@ class ComparisonRun:
             now = {"before": base64.b64decode(result["content"]).decode(), "after": content}
             return edited_lines(step.diffs, now, self._run.base.environment.secrets.mask)
         return []
+
+
+def _mismatch_of(step: Step, lines: Sequence[str]) -> Mismatch:
+    """Return a mismatch in `step`. A delegated `run_once` task is named, because it concerns all hosts of its play."""
+    shared_task = step.address if step.once and step.scope else ""
+    return Mismatch(tuple(lines), shared_task)

@@ -8,7 +8,8 @@ A variable that has changed in this way has a version for each of three *views* 
 
 - PLANNED: the value that the plan saw.
 - FRESH: the value that was just read. Conditions see this one.
-- STORED: the fresh value, with its volatile parts pinned to those of the plan. Arguments see this one.
+- STORED: the fresh value, but its *volatile* parts, such as the time of day, are *pinned*: they keep the plan's values.
+  Arguments see this one.
 
 The check evaluates the task's loop, conditions, delegate and arguments once as the task will, and once in the planned
 view, and compares the two. These *rehearsals* replay the plan's lookups and run no others. What the plan left undecided
@@ -94,7 +95,7 @@ class FreshVariables(dict[str, Any]):
 
 
 class DeviationCheck:
-    """The check of the task of `run`. `trail` must watch the task's templar."""
+    """The check of the task of `run`. `trail` must watch its templar, to find the changed reads that it uses."""
 
     def __init__(self, run: TaskRun, trail: ReadTrail, approvals: Approvals) -> None:
         self._task, self._host, self._base, self._names = run.task, run.host, run.base, run.context.names
@@ -123,7 +124,8 @@ class DeviationCheck:
             return None
         if len(loop) == len(planned) != len(fresh_loop):  # only pinned values have kept the loop at its length
             return Deviation([_resized(len(planned), len(fresh_loop))], by_condition=True)
-        return self._compare_loops(planned, now, None if is_hidden() else self._base.environment.secrets.mask)
+        mask = None if is_hidden() else self._base.environment.secrets.mask
+        return self._compare_loops(planned, now, mask)
 
     def fresh_variables(self, position: int) -> Variables:
         """Return the variables that the conditions of the loop item at `position` see in place of its own."""
@@ -135,11 +137,14 @@ class DeviationCheck:
             return
         now, fresh, planned = (self._facts_by_view[view] for view in (View.STORED, View.FRESH, View.PLANNED))
         reads = self._trail.reads()
-        reads = tuple(reads if any(read.is_hidden for read in reads) else relevant(reads, source_of(self._task)))
+        if not any(read.is_hidden for read in reads):  # a hidden read must stay, so that later messages hide values
+            reads = relevant(reads, source_of(self._task))
+        causes = tuple(reads)
         for name, value in stored.items():
-            others = fresh.get(name, value), planned.get(name, value)
-            if name in now and now[name] == value and others != (value, value):
-                yield Versions("set_facts", name, value, *others, reads)
+            is_as_rehearsed = name in now and now[name] == value
+            fresh_value, planned_value = fresh.get(name, value), planned.get(name, value)
+            if is_as_rehearsed and (fresh_value, planned_value) != (value, value):
+                yield Versions("set_facts", name, value, fresh_value, planned_value, causes)
 
     # -- evaluating the task in one view -------------------------------------------------------------------------
 
@@ -166,9 +171,11 @@ class DeviationCheck:
         facts = self._facts_by_view[view] = {}
         items: list[_Item] = []
         for position, variables in enumerate(loop):
-            items.append(self._item_in(view, position, self._base.with_vars({**facts, **variables}), variables))
+            templar = self._base.with_vars({**facts, **variables})
+            item = self._item_in(view, position, templar, variables)
+            items.append(item)
             if self._is_set_fact:
-                facts.update(items[-1].args)
+                facts.update(item.args)
         return items
 
     def _item_in(self, view: View, position: int, templar: Templar, variables: Variables) -> _Item:
@@ -181,12 +188,16 @@ class DeviationCheck:
         if control is not None and control.break_when:
             continues = self._rehearse(view, None, lambda: first_false(templar, control.break_when, "") is not None)
         if false_condition is not None:
-            return _Item(variables, false_condition, continues, None, {})
+            return _Item(variables, false_condition, continues, delegate=None, args={})
         delegate = task.delegate_to and self._rehearse(view, position, lambda: delegate_of(templar, task))
         # `AppliedItem` compares the arguments of a module. Here that only serves to stop a loop before it begins.
         needs_args = has_loop(task) if contacts_host(task) else self._traits.name != "fail"
-        args = needs_args and self._rehearse(view, position, lambda: render_arguments(task, templar, self._names))
-        return _Item(variables, None, continues, delegate, args if isinstance(args, dict) else {})
+        args: ModuleOptions = {}
+        if needs_args:
+            rendered = self._rehearse(view, position, lambda: render_arguments(task, templar, self._names))
+            if isinstance(rendered, dict):
+                args = rendered
+        return _Item(variables, false_condition=None, continues=continues, delegate=delegate, args=args)
 
     # -- comparing the planned items with the present ones -------------------------------------------------------
 
@@ -194,13 +205,14 @@ class DeviationCheck:
         """Return the first difference. An item that only one side has counts unless it is skipped."""
         resized = [_resized(len(planned), len(now))] if len(planned) != len(now) else []
         for position, (old, new) in enumerate(zip(planned, now, strict=False)):
-            if found := self._compare_items(position, old, new, mask):
+            if deviation := self._compare_items(position, old, new, mask):
                 prefix = f"item {position + 1}: " if has_loop(self._task) else ""
-                return found._replace(lines=resized + [prefix + line for line in found.lines])
+                return deviation._replace(lines=resized + [prefix + line for line in deviation.lines])
             if old.continues is False:
                 return None
         surplus = (*planned[len(now) :], *now[len(planned) :])
-        return Deviation(resized, by_condition=False) if any(item.false_condition is None for item in surplus) else None
+        runs_surplus_item = any(item.false_condition is None for item in surplus)
+        return Deviation(resized, by_condition=False) if runs_surplus_item else None
 
     def _compare_items(self, position: int, old: _Item, new: _Item, mask: Mask | None) -> Deviation | None:
         """Return how the item `new` differs from the planned item `old`. None if it does not, or if that is unknown."""
@@ -213,7 +225,7 @@ class DeviationCheck:
             return Deviation([flipped(was_false.condition, holds_now=True)], by_condition=True)
         if was_false is None and is_false is not None:
             return Deviation([flipped(is_false.condition, holds_now=False)], by_condition=True)
-        if {old.continues, new.continues} == {True, False}:
+        if {old.continues, new.continues} == {True, False}:  # both are known, and they differ
             return Deviation([flipped("break_when", holds_now=not new.continues)], by_condition=True)
         lines = list(self._differing_values(position, old, new, mask))
         return Deviation(lines, by_condition=False) if lines else None
@@ -244,8 +256,12 @@ class DeviationCheck:
         return [read for read in self._trail.reads(volatile=False) if read.only_reads]
 
     def _is_other_item(self, planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
-        """Whether an include's item differs. A third party's record is not compared: part of it may always change."""
-        is_record = _holds_record(planned.get(planned.get("ansible_loop_var", "")))
+        """Whether an include's item differs.
+
+        A mapping that comes from a third-party module is not compared, because part of it may change on every read.
+        """
+        loop_variable = planned.get("ansible_loop_var", "")
+        is_record = _holds_record(planned.get(loop_variable))
         return planned != now and any(read.is_builtin or not is_record for read in self._lasting_reads)
 
     def _is_reviewed_variable(self, name: str, planned: Any) -> bool:

@@ -5,13 +5,20 @@ same task may send other commands, such as an extra `no vlan 20`.
 
 There are two checks. Before a module runs, it is probed again, so that a task with other commands stops before its
 first one. While it runs, the session's *gate* lets only those commands through, since the device may change even then.
+
+A *probe* tries the module without changing the device. Its last diff is the *prediction*, which may have these keys:
+
+- REQUESTS: what the module tried to send in a dry run.
+- COMMANDS: the commands that the module itself reports.
+- DOUBT: why more requests may follow those, or "".
+- MAY_SAVE: whether the plan has announced that the configuration is saved.
+- DEVICE_STATE, REPLACED: checksums of the state that the module found, and of the diff of an HTTP PUT.
 """
 
 from __future__ import annotations
 
 import re
 from collections import Counter
-from itertools import takewhile
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionFailed
@@ -42,6 +49,7 @@ if TYPE_CHECKING:
 
 _MAX_SHOWN = 10  # commands of each side
 _SECTION = re.compile(r"(interface|router|vlan|vrf|line|route-map|class-map|policy-map|ip(v[46])? access-list) ")
+_LINE_OR_TAG_BOUNDARY = re.compile(r"\s*\n\s*|(?<=>)(?=<)")
 _ALLOW = "  --allow-unplanned-commands sends them anyway"
 
 
@@ -51,12 +59,17 @@ def configures_device(step: Step) -> bool:
 
 
 def _has_prediction(step: Step) -> bool:
-    return bool(step.diffs) and COMMANDS in step.diffs[-1]
+    return COMMANDS in _prediction(step.diffs)
+
+
+def _prediction(diffs: Diffs) -> Mapping[str, Any]:
+    return diffs[-1] if diffs else {}
 
 
 async def changed_commands(step: Step, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> list[str]:
     """Probe the call of `step`, and return lines that say how it differs from the plan. Raises ActionFailed."""
-    return _differences(step, await _probe(step.calls[0].module, args, context, request), request, is_exact=True)
+    diffs = await _probe(step.calls[0].module, args, context, request)
+    return _differences(step, diffs, request, is_exact=True)
 
 
 class DeviceCheck:
@@ -74,24 +87,25 @@ class DeviceCheck:
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action behind the gate. Raises HaltError if the gate has stopped it."""
-        if not self.steps or traits_of(call.task.resolved_action).name:
+        if not self.steps or traits_of(call.task.resolved_action).name:  # only built-in modules have a name
             return await proceed(call)
         device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
-        predictions = [step.diffs[-1] for step in self.steps if _has_prediction(step)]
+        predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
         is_read = not predictions and all(step.verdict in (Verdict.NONE, Verdict.READ) for step in self.steps)
-        if device is None or not (is_read or any(REQUESTS in each for each in predictions)):
+        if device is None or not (is_read or any(REQUESTS in prediction for prediction in predictions)):
             return await proceed(call)
         device.allow_only(
-            [text for each in predictions for text in each[REQUESTS]],
-            is_partial=any(each[DOUBT] for each in predictions),
-            may_save=any(each[MAY_SAVE] for each in predictions),
+            [request for prediction in predictions for request in prediction[REQUESTS]],
+            is_partial=any(prediction[DOUBT] for prediction in predictions),
+            may_save=any(prediction[MAY_SAVE] for prediction in predictions),
             stops=not self._allows_more,
         )
         result = await proceed(call)
         if device.review is None or not device.review.unplanned:
             return result
         step = self.steps[0]
-        unplanned = _masker(step, self._recorder.probe_request())(_listed(device.review.unplanned))
+        mask = _masker(step, self._recorder.probe_request())
+        unplanned = mask(_listed(device.review.unplanned))
         if not self._allows_more:
             line = f"'{step.name}' was stopped before commands that the plan did not show: {unplanned}"
             raise HaltError(halting_result([line, _ALLOW]))
@@ -102,7 +116,7 @@ class DeviceCheck:
         """Make a module call, unless it would send other commands than planned. Raises HaltError then."""
         if (device := self._device) is not None:
             if self._exemption.granted:  # reading a template file may grant it after the step was found
-                device.review = None
+                device.review = None  # this opens the gate
             elif len(self.steps) == 1 and _has_prediction(self.steps[0]) and not self._is_compared:
                 self._is_compared = True  # a retry finds the device changed by the first attempt
                 self.has_failed_probe = True  # stays set if `_compare` raises
@@ -119,7 +133,7 @@ class DeviceCheck:
         if lines := _differences(step, now, request, is_exact=step.settled or self._strict):
             raise HaltError(halting_result([*lines, _ALLOW]))
         if now and device.review is not None:
-            device.review.expect(now[-1][REQUESTS])
+            device.review.expect(_prediction(now)[REQUESTS])
 
 
 async def _probe(module: str, args: ModuleOptions, context: TaskContext, request: RemoteRequest) -> Diffs:
@@ -133,8 +147,7 @@ async def _probe(module: str, args: ModuleOptions, context: TaskContext, request
 
 def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: bool) -> list[str]:
     """Say how `diffs` differ from those of `step`. Unless it `is_exact`, earlier tasks may have done some of it."""
-    planned = step.diffs[-1]
-    now: Mapping[str, Any] = diffs[-1] if diffs else {}
+    planned, now = _prediction(step.diffs), _prediction(diffs)
     is_newly_in_doubt = now.get(DOUBT) and not planned.get(DOUBT, True)
     if is_newly_in_doubt and now[REQUESTS][:1] == planned[REQUESTS][:1]:
         return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
@@ -151,8 +164,17 @@ def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: 
     if is_same or (not is_exact and _is_part(new, old, in_any_order=DEVICE_STATE in now)):
         has_effect = _has_planned_effect(step.diffs, diffs, is_exact=is_exact)
         return [] if has_effect else [f"'{step.name}' would not make the planned changes to the device"]
-    shared = len(list(takewhile(lambda pair: pair[0] == pair[1], zip(old, new, strict=False))))
-    start, mask = max(0, shared - 1), _masker(step, request)  # with the line that may name a section
+    return _describe_commands(step, old, new, _masker(step, request))
+
+
+def _describe_commands(step: Step, old: Sequence[str], new: Sequence[str], mask: Callable[[str], str]) -> list[str]:
+    """Return lines that show the planned commands `old` and the commands `new`, from where they begin to differ."""
+    shared = 0
+    for old_command, new_command in zip(old, new, strict=False):
+        if old_command != new_command:
+            break
+        shared += 1
+    start = max(0, shared - 1)  # the command before the difference may name its section
     return [
         f"'{step.name}' would send other commands than planned",
         f"  in the plan: {mask(_listed(old, start))}",
@@ -162,13 +184,15 @@ def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: 
 
 def _has_planned_effect(planned: Diffs, now: Diffs, *, is_exact: bool) -> bool:
     """Whether the planned requests still do what was shown. A NETCONF edit or a PUT replaces whatever it finds."""
-    if not now or not now[-1].get(REQUESTS):
+    old_prediction, new_prediction = _prediction(planned), _prediction(now)
+    if not new_prediction.get(REQUESTS):
         return True
     # `prepared` is Ansible's key for a diff that is already text.
-    if "prepared" in now[-1] and "prepared" not in planned[-1]:  # the plan has shown no change
+    if "prepared" in new_prediction and "prepared" not in old_prediction:  # the plan has shown no change
         return False
-    if is_exact and REPLACED in planned[-1]:
-        return planned[-1][REPLACED] == now[-1].get(REPLACED)
+    if is_exact and REPLACED in old_prediction:
+        return old_prediction[REPLACED] == new_prediction.get(REPLACED)
+    # The module's own diffs, which precede the prediction, must change no line that those of the plan did not.
     old, new = _changed_lines(planned[:-1]), _changed_lines(now[:-1])
     return not old or new <= old
 
@@ -177,13 +201,14 @@ def _changed_lines(diffs: Diffs) -> Counter[str]:
     """Return the lines, or XML elements, that `diffs` add and remove."""
     lines = Counter[str]()
     for diff in diffs:
-        before, after = (
-            Counter(re.split(r"\s*\n\s*|(?<=>)(?=<)", str(diff.get(side, "")))) for side in ("before", "after")
-        )
+        before = Counter(_LINE_OR_TAG_BOUNDARY.split(str(diff.get("before", ""))))
+        after = Counter(_LINE_OR_TAG_BOUNDARY.split(str(diff.get("after", ""))))
         lines.update(f"-{line}" for line in (before - after).elements())
         lines.update(f"+{line}" for line in (after - before).elements())
-        prepared = (line for line in str(diff.get("prepared", "")).splitlines() if line.startswith(("+", "-")))
-        lines.update(line[0] + line[1:].strip() for line in prepared)
+        for line in str(diff.get("prepared", "")).splitlines():
+            sign, text = line[:1], line[1:]
+            if sign in ("+", "-"):
+                lines[sign + text.strip()] += 1
     return lines
 
 
@@ -218,5 +243,6 @@ def _masker(step: Step, request: RemoteRequest) -> Callable[[str], str]:
 
 def _listed(commands: Sequence[str], start: int = 0) -> str:
     end = start + _MAX_SHOWN
-    before, after = ["…"] if start else [], ["…"] if commands[end:] else []
+    before = ["…"] if start else []
+    after = ["…"] if commands[end:] else []
     return "; ".join([*before, *commands[start:end], *after]) or "none"

@@ -7,7 +7,8 @@ The apply's own work must not count as a difference. Say that web1 and web2 run 
 both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To make up for
 that, web2's resources on the load balancer are also compared earlier, before web1 begins.
 
-One machine may have several inventory names. They all have the same *place*.
+One machine may have several inventory names. They all have the same *place*. A *round* is a message that gives a
+task to the workers, and a step's `scope` names its machine, if that is not the host itself.
 """
 
 from __future__ import annotations
@@ -50,72 +51,90 @@ class FirstCheck:
         self._plan, self._no_refresh = plan, no_refresh
         self._places = _places(plan)
         # the machines on which each host has something to compare, until its first batch that can do so
-        self._waiting = {
-            name: {step.scope or name for step in host.steps if step.calls or step.probes}
-            for name, host in planned_hosts(plan)
-        }
+        self._waiting: dict[str, set[str]] = {}
+        for name, host in planned_hosts(plan):
+            self._waiting[name] = {step.scope or name for step in host.steps if step.calls or step.probes}
         self._awaited: set[str] = set()  # the places of those machines
         self._exposed: set[str] = set()  # the places that a batch may have changed
-        self._effects: defaultdict[str, Forecast] = defaultdict(Forecast)  # by place
+        self._effects: defaultdict[str, Forecast] = defaultdict(Forecast)  # by place: what the apply has done
         self._handled: set[tuple[str, ResourceId]] = set()  # by place: the resources that tasks have reported
-        self._found: defaultdict[str, dict[tuple[str, ...], None]] = defaultdict(dict)  # the lines of each mismatch
-        self._task: Task | None = None
+        # By host, the lines of each mismatch. The inner dict is an ordered set.
+        self._mismatches: defaultdict[str, dict[tuple[str, ...], None]] = defaultdict(dict)
+        self._task: Task | None = None  # the placeholder task of the latest batch
 
     def _place(self, machine: str) -> str:
         return self._places.get(machine, machine)
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
         """Compare those of a batch's `hosts` that are new, and give those that differ a first task that stops them."""
-        own = {host: self._waiting.pop(host) for host in hosts if host in self._waiting}
-        if not own:
+        new_hosts = {host: self._waiting.pop(host) for host in hosts if host in self._waiting}
+        if not new_hosts:
             return
-        exposed = {
-            self._place(step.scope or host) for host in own for step in self._plan.hosts[host].steps if step.is_work
-        } - self._exposed
+        exposed = self._places_changed_by(new_hosts) - self._exposed
         self._exposed |= exposed
         # Later hosts are compared now on the machines that this batch is about to change.
-        early = {
-            host: {machine for machine in machines if self._place(machine) in exposed}
-            for host, machines in (self._waiting.items() if exposed else ())
-            if context.inventory.get_host(host)
-        }
+        later_hosts = self._waiting_at(exposed, context) if exposed else {}
         # A round needs a task. This one is a placeholder: the worker runs `ComparisonRun` instead of `ping`.
         task = self._task = context.loader.make_task(
             play, "ansible.builtin.ping", {}, name=NAME, any_errors_fatal=play.keywords.get("any_errors_fatal")
         )
         context.pool.define([task])
         position = context.recorder.position
-        requests = (self._request(task, host, machines, position) for host, machines in (own | early).items())
+        machines_by_host = new_hosts | later_hosts
+        requests = (self._request(task, host, machines, position) for host, machines in machines_by_host.items())
         for host, comparison in _run_quietly(context, (work for work in requests if work.machines)):
-            self._take(host, comparison, own)
+            self._note_comparison(host, comparison, new_hosts)
         self._awaited = {self._place(machine) for machines in self._waiting.values() for machine in machines}
-        if differing := [host for host in hosts if self._found.get(host)]:
+        if differing := [host for host in hosts if self._mismatches.get(host)]:
             iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))  # each runs the block's task 0
 
-    def _take(self, host: str, comparison: Comparison, new_hosts: Iterable[str]) -> None:
+    def _places_changed_by(self, hosts: Iterable[str]) -> set[str]:
+        """Return the places at which the plan has work for `hosts`."""
+        places: set[str] = set()
+        for host in hosts:
+            places.update(self._place(step.scope or host) for step in self._plan.hosts[host].steps if step.is_work)
+        return places
+
+    def _waiting_at(self, places: set[str], context: RunContext) -> dict[str, set[str]]:
+        """Return, for each waiting host that is in the inventory by now, its machines at `places`."""
+        machines_by_host: dict[str, set[str]] = {}
+        for host, machines in self._waiting.items():
+            if context.inventory.get_host(host):
+                machines_by_host[host] = {machine for machine in machines if self._place(machine) in places}
+        return machines_by_host
+
+    def _note_comparison(self, host: str, comparison: Comparison, new_hosts: Iterable[str]) -> None:
         """Note the mismatches of `host`. One in a delegated `run_once` task stops the other hosts of its play, too."""
         if comparison.unprobed:  # a later play may bring the password or the address
             self._waiting.setdefault(host, set()).update(comparison.unprobed)
         for lines, shared_task in comparison.mismatches:
+            self._mismatches[host][lines] = None
+            if not shared_task:
+                continue
             # If `host` alone stopped, the next host of the play would run the task in its place.
-            for name in (*new_hosts, *self._waiting) if shared_task else ():
-                if any(shared_task.startswith(play + SEPARATOR) for play in self._plan.hosts[name].plays):
-                    self._found[name][lines] = None
-            self._found[host][lines] = None
+            for other_host in (*new_hosts, *self._waiting):
+                plays = self._plan.hosts[other_host].plays
+                if any(shared_task.startswith(play + SEPARATOR) for play in plays):
+                    self._mismatches[other_host][lines] = None
 
     def _request(self, task: Task, host: str, machines: Iterable[str], position: int) -> ComparisonRound:
         """Return the round that compares `host` on `machines`, without what the apply may have changed by now."""
-        effects = {machine: self._effects.get(self._place(machine)) for machine in machines}
-        intact = {machine for machine, done in effects.items() if not (done and done.task_with_mark(OPAQUE))}
+        effects_by_machine = {machine: self._effects.get(self._place(machine)) for machine in machines}
+        # After an opaque task, such as a command, any difference on its machine may be the apply's own work.
+        comparable_machines = frozenset(
+            machine
+            for machine, effects in effects_by_machine.items()
+            if not (effects and effects.task_with_mark(OPAQUE))
+        )
         left_out: set[tuple[str, ResourceId]] = set()
-        observations = observations_of(self._plan.hosts[host], no_refresh=self._no_refresh)
-        for step, _, resource in observations if self._handled or self._effects else ():
-            machine = step.scope or host
-            done = effects.get(machine)
-            place = resource.endpoint or self._place(machine)
-            if (place, resource.id) in self._handled or (done and done.disturbs(resource)):
-                left_out.add((machine, resource.id))
-        return ComparisonRound(task.id, (host,), position, frozenset(intact), frozenset(left_out))
+        if self._handled or self._effects:
+            for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
+                machine = step.scope or host
+                effects = effects_by_machine.get(machine)
+                place = resource.endpoint or self._place(machine)
+                if (place, resource.id) in self._handled or (effects and effects.disturbs(resource)):
+                    left_out.add((machine, resource.id))
+        return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out))
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round] | None:
         """If `task` is the one that stops the hosts that differ, return its rounds. Otherwise return None."""
@@ -128,9 +147,9 @@ class FirstCheck:
         ]
 
     def _lines_of(self, host: str) -> tuple[str, ...]:
-        mismatches = list(self._found[host])
+        mismatches = list(self._mismatches[host])
         lines = tuple(line for mismatch in mismatches[:_MAX_SHOWN] for line in mismatch)
-        return (*lines, f"… and {len(mismatches) - _MAX_SHOWN} more") if mismatches[_MAX_SHOWN:] else lines
+        return (*lines, f"… and {len(mismatches) - _MAX_SHOWN} more") if len(mismatches) > _MAX_SHOWN else lines
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """Note what `task` has done, as far as that concerns the hosts that are still to be compared."""
@@ -155,7 +174,8 @@ class FirstCheck:
 def _places(plan: Plan) -> Mapping[str, str]:
     """Return a *place* for each machine whose identity is known. The names of one machine have the same place."""
     identities: Mapping[str, Mapping[str, Any]] = plan.ledger.machines if plan.ledger else {}
-    return {**plan.locations, **{name: seen["id"] for name, seen in identities.items() if seen.get("id")}}
+    machine_ids = {name: identity["id"] for name, identity in identities.items() if identity.get("id")}
+    return {**plan.locations, **machine_ids}
 
 
 def _run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterable[tuple[str, Comparison]]:

@@ -1,8 +1,11 @@
 """What a plan saw on the hosts, and how that differs from their present state.
 
-Each probe of a plan reports the state in which it found its resources, such as a file's mode and digest. That is an
-*observation*. The user has approved changes to that state, so an apply reads the resources again before a host's first
-task (`comparing`). This module says which observations count, and puts their differences into words.
+A plan runs modules in check mode. Each such *probe* reports the state in which it found its resources, such as a file's
+mode and digest. That is an *observation*. The user has approved changes to that state, so an apply reads the resources
+again before a host's first task (`comparing`). This module says which observations count, and puts their differences
+into words.
+
+A step of the plan is *settled* if no earlier step can affect what its probe saw.
 """
 
 from __future__ import annotations
@@ -47,18 +50,26 @@ class Observation(NamedTuple):
         of a file count only where the task's own check would count them: in a settled step, or if `strict` is set.
         """
         ignored = () if self.step.settled or strict else (FILE_CONTENT,)
-        old, new = (side and {name: side[name] for name in side if name not in ignored} for side in (self.state, now))
-        if old is None or new is None:
-            lines = [] if old is new else ["it has been created since the plan" if old is None else "it is gone"]
+        old, new = _without(self.state, ignored), _without(now, ignored)
+        if old is None:
+            lines = [] if new is None else ["it has been created since the plan"]
+        elif new is None:
+            lines = ["it is gone"]
         else:
             lines = state_differences(old, new)
             if not lines and exact and old != new:
                 lines = ["it has changed since the plan"]
         return [f"{self.resource.id.kind} {self.resource.id.identity}: {line}" for line in lines]
 
-    def differences_from(self, found: Resource, *, strict: bool) -> list[str]:
+    def differences_from(self, current: Resource, *, strict: bool) -> list[str]:
         """Like `differences`, for the resource as the host has just read it by its name."""
-        return self.differences(found.before, exact=False, strict=strict) or added_lines(found)
+        return self.differences(current.before, exact=False, strict=strict) or added_lines(current)
+
+
+def _without(state: Mapping[str, Any] | None, ignored: tuple[str, ...]) -> Mapping[str, Any] | None:
+    if state is None:
+        return None
+    return {name: value for name, value in state.items() if name not in ignored}
 
 
 def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation]:
@@ -73,7 +84,9 @@ def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation
 def _is_comparable(step: Step, resource: Resource) -> bool:
     """Whether `resource` must be as the plan saw it. Of reads, only a `creates` or `removes` without wildcards must."""
     if resource.change is Change.READ:
-        return (resource.before or {}).keys() == {_EXISTS} and glob.escape(resource.id.identity) == resource.id.identity
+        only_tests_existence = (resource.before or {}).keys() == {_EXISTS}
+        path = resource.id.identity
+        return only_tests_existence and glob.escape(path) == path
     return not is_forced(step, resource)
 
 
@@ -89,7 +102,10 @@ def inventory_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | N
     """
     if not resource.removes_tree:
         return None
-    return resource.contents or ({"since": planned_at} if f"{resource.id.identity}/" in resource.writes else None)
+    if resource.contents:
+        return resource.contents
+    writes_whole_tree = f"{resource.id.identity}/" in resource.writes
+    return {"since": planned_at} if writes_whole_tree else None
 
 
 def may_write_anywhere(step: Step) -> bool:

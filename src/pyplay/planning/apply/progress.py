@@ -30,7 +30,7 @@ class ApplyProgress(PendingNotifications):
     """Keeps the pending handlers of an apply, and tells the history of them and of its hosts.
 
     `save` writes them to the ledger. Without a ledger, they are kept where plain runs keep theirs. A handler that
-    has run is cleared in both places.
+    has run is cleared in both places. `earlier` holds the handlers that earlier applies have left pending.
     """
 
     def __init__(
@@ -45,12 +45,14 @@ class ApplyProgress(PendingNotifications):
     ) -> None:
         super().__init__(observer, earlier, self._store, on_run=self._has_run)
         self.playbooks, self._save_in_ledger = playbooks, save
+        # `unfinished_hosts` reads how far the run has got from `playbooks` and these three.
         self.plays: list[tuple[Play, Sequence[str]]] = []
         self.batch: Batch | None = None
-        self.batched: set[str] = set()
+        self.batched: set[str] = set()  # the hosts of the current play that have been in a batch
         self._history = console.history() if console.history else None
         self._files = {name: PendingFiles(name, project.inventory, history=self._history) for name, _ in playbooks}
         self._playbook, _ = playbooks[0]  # the name of the playbook that is running
+        # By host, the handlers that were last saved. Only the changes to them are logged.
         self._stored = {host: set(handlers) for host, handlers in earlier.items()}
 
     @contextmanager
@@ -63,7 +65,7 @@ class ApplyProgress(PendingNotifications):
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play and its playbook."""
         self.write()
-        self._playbook = next(name for name, plays in self.playbooks if any(each.id == play.id for each in plays))
+        self._playbook = next(name for name, plays in self.playbooks if _contains(plays, play))
         self.plays.append((play, hosts))
         self.batch, self.batched = None, set()
         super().play_began(play, hosts)
@@ -86,14 +88,23 @@ class ApplyProgress(PendingNotifications):
         """Save the pending handlers, and log each one that was added or cleared."""
         files = self._files[self._playbook]
         if self._save_in_ledger is None:
-            files.save({host: {k: v for k, v in own.items() if k in files.labels} for host, own in pending.items()})
+            # Each playbook has files of its own, which get only the handlers that it has notified.
+            of_playbook: ByHost = {}
+            for host, handlers in pending.items():
+                of_playbook[host] = {key: handlers[key] for key in handlers if key in files.labels}
+            files.save(of_playbook)
             return
         self._save_in_ledger(pending)
         for host, handlers in pending.items():
-            for key in self._stored.get(host, set[str]()).symmetric_difference(handlers):
+            added_or_cleared = self._stored.get(host, set[str]()).symmetric_difference(handlers)
+            for key in added_or_cleared:
                 if not key.startswith(NOTIFY):
                     files.log(host, key, is_pending=key in handlers)
             self._stored[host] = set(handlers)
 
     def _has_run(self, host: str, handler: Task) -> None:
         self._files[self._playbook].has_run(host, handler_key(handler))
+
+
+def _contains(plays: Iterable[Play], play: Play) -> bool:
+    return any(other.id == play.id for other in plays)

@@ -6,6 +6,9 @@ read was the cause: `read by 'Look': found.stat.exists was false in the plan, bu
 
 Some values are *volatile*: they differ at every read, like `ansible_date_time`. A file that contains one could never
 match its plan. So they are *pinned*: arguments see the planned value, and only conditions see the fresh one.
+
+A result thus has three versions: the *planned* one, the *fresh* one that was just read, and the *stored* one, which is
+the fresh one with its volatile values pinned.
 """
 
 from __future__ import annotations
@@ -92,17 +95,20 @@ class ChangedRead(NamedTuple):
 
 def completed(planned: Mapping[str, Any], now: Mapping[str, Any]) -> dict[str, Any]:
     """Return the `planned` result, with the values from `now` for all that the plan did not know or did not read."""
-    found = {
-        key: now[key] if isinstance(value, Pending) else value
-        for key, value in planned.items()
-        if not _BOOKKEEPING.fullmatch(key) and (key in now or not isinstance(value, Pending))
-    }
-    found |= {key: value for key, value in now.items() if _BOOKKEEPING.fullmatch(key)}
-    if is_map(facts := now.get("ansible_facts")) or "ansible_facts" in found:
-        found["ansible_facts"] = completed(found.get("ansible_facts") or {}, facts if is_map(facts) else {})
-        if not found["ansible_facts"] and facts is None:
-            del found["ansible_facts"]
-    return found
+    result: dict[str, Any] = {}
+    for key, value in planned.items():
+        if _BOOKKEEPING.fullmatch(key):
+            continue
+        if not isinstance(value, Pending):
+            result[key] = value
+        elif key in now:  # the plan has only a placeholder
+            result[key] = now[key]
+    result |= {key: value for key, value in now.items() if _BOOKKEEPING.fullmatch(key)}
+    if is_map(facts := now.get("ansible_facts")) or "ansible_facts" in result:
+        result["ansible_facts"] = completed(result.get("ansible_facts") or {}, facts if is_map(facts) else {})
+        if not result["ansible_facts"] and facts is None:
+            del result["ansible_facts"]
+    return result
 
 
 def pinned(planned: Any, now: Any, path: str = "") -> Any:
@@ -118,10 +124,11 @@ def pinned(planned: Any, now: Any, path: str = "") -> Any:
         }
     if is_list(planned) and is_list(now):
         by_identity = {_identity(member): member for member in planned if _identity(member)}
-        return [
-            pinned(by_identity.get(_identity(member), member), member, f"{path}[{index}]")
-            for index, member in enumerate(now)
-        ]
+        members: list[Any] = []
+        for index, member in enumerate(now):
+            planned_member = by_identity.get(_identity(member), member)  # a new member has nothing to pin
+            members.append(pinned(planned_member, member, f"{path}[{index}]"))
+        return members
     return now
 
 
@@ -131,18 +138,24 @@ def _join(path: str, key: str) -> str:
 
 def _identity(member: Any) -> str:
     """Return the value by which a member of a list is recognized in another read, such as its path, or ""."""
-    return next((str(member[key]) for key in _IDENTIFYING_KEYS if key in member), "") if is_map(member) else ""
+    if is_map(member):
+        for key in _IDENTIFYING_KEYS:
+            if key in member:
+                return str(member[key])
+    return ""
 
 
 def differences_of(
     planned: object, stored: object, fresh: object, mask: Callable[[str], str]
 ) -> tuple[Difference, ...]:
     """Return how a result or a fact differs from the plan. `stored` is `fresh` with its volatile values pinned."""
-    return tuple(
-        Difference(path[:_MAX_PATH], *_shown(old, new, mask), is_volatile)
-        for is_volatile, sides in ((False, (planned, stored)), (True, (stored, fresh)))
-        for path, old, new in islice(_differing(*sides, ""), _MAX_DIFFERENCES)
-    )
+
+    def between(first: object, second: object, *, is_volatile: bool) -> Iterator[Difference]:
+        for path, old, new in islice(_differing(first, second, ""), _MAX_DIFFERENCES):
+            old_text, new_text = _shown(old, new, mask)
+            yield Difference(path[:_MAX_PATH], old_text, new_text, is_volatile)
+
+    return (*between(planned, stored, is_volatile=False), *between(stored, fresh, is_volatile=True))
 
 
 def _differing(planned: Any, now: Any, path: str) -> Iterator[tuple[str, Any, Any]]:
@@ -150,16 +163,19 @@ def _differing(planned: Any, now: Any, path: str) -> Iterator[tuple[str, Any, An
     if planned == now:
         return
     if is_map(planned) and is_map(now):
-        for key in (key for key in planned if key in now and key not in ("stdout_lines", "stderr_lines")):
-            is_encoded = key == "content" and now.get("encoding") == "base64"
-            old, new = (_decoded(side[key]) if is_encoded else side[key] for side in (planned, now))
+        for key in planned:
+            if key not in now or key in ("stdout_lines", "stderr_lines"):  # these repeat `stdout` and `stderr`
+                continue
+            old, new = planned[key], now[key]
+            if key == "content" and now.get("encoding") == "base64":  # as `slurp` returns it
+                old, new = _decoded(old), _decoded(new)
             yield from _differing(old, new, f"{path}.{key}")
         for key in sorted(planned.keys() ^ now.keys()):
             yield f"{path}.{key}", planned.get(key), now.get(key)
     elif is_list(planned) and is_list(now) and list(map(_identity, planned)) == list(map(_identity, now)):
-        for index, pair in enumerate(zip(planned, now, strict=True)):
-            yield from _differing(*pair, f"{path}[{index}]")
-    elif is_list(planned) and is_list(now):
+        for index, (old, new) in enumerate(zip(planned, now, strict=True)):
+            yield from _differing(old, new, f"{path}[{index}]")
+    elif is_list(planned) and is_list(now):  # the lists have other members, so show just their names
         yield path, [_identity(each) or each for each in planned], [_identity(each) or each for each in now]
     else:
         yield path, planned, now
@@ -173,17 +189,14 @@ def _decoded(content: Any) -> Any:
 
 def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str]:
     """Return both values as masked JSON. Long values are cut to where the difference begins and ends."""
-    old, new = (
-        mask(json.dumps(mask(value) if isinstance(value, str) else value, ensure_ascii=False, default=_unnamed))
-        for value in (planned, now)
-    )
-    common = len(commonprefix((old, new)))  # noqa: RUF071  # texts, not paths
-    start = max(0, common - _WIDTH // 2) if max(len(old), len(new)) > _WIDTH else 0
+    old, new = _masked_json(planned, mask), _masked_json(now, mask)
+    prefix_length = len(commonprefix((old, new)))  # noqa: RUF071  # texts, not paths
+    start = max(0, prefix_length - _WIDTH // 2) if max(len(old), len(new)) > _WIDTH else 0
 
-    same_end = len(commonprefix((old[common:][::-1], new[common:][::-1])))  # noqa: RUF071
+    suffix_length = len(commonprefix((old[prefix_length:][::-1], new[prefix_length:][::-1])))  # noqa: RUF071
 
     def cut(text: str) -> str:
-        end = max(start + _WIDTH, len(text) - same_end)
+        end = max(start + _WIDTH, len(text) - suffix_length)
         shown = text[start:end]
         if len(shown) > _WIDTH * 3 // 2:
             shown = f"{shown[:_WIDTH]}…{shown[-_WIDTH // 2 :]}"
@@ -192,7 +205,13 @@ def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str
     return cut(old), cut(new)
 
 
-def _unnamed(_value: object) -> None:
+def _masked_json(value: Any, mask: Callable[[str], str]) -> str:
+    if isinstance(value, str):
+        value = mask(value)  # before JSON's escapes can make a secret unrecognizable
+    return mask(json.dumps(value, ensure_ascii=False, default=_as_null))
+
+
+def _as_null(_value: object) -> None:
     """Show a fact that the host did not report as null."""
 
 
@@ -224,28 +243,32 @@ class ReadTrail:
 
     def reads(self, *, volatile: bool = True) -> list[ChangedRead]:
         """Return the changed reads behind the variables so far. Those that are only `volatile` can be left out."""
-        by_host = {host: self._store.versions(host) for host in dict.fromkeys(host for host, _ in self._names)}
-        reads = (
-            read
-            for host, versions in by_host.items()
-            for each in versions
-            if (host, each.name) in self._names or (each.layer == "facts" and (host, "ansible_facts") in self._names)
-            for read in each.reads
-        )
-        return [read for read in dict.fromkeys(reads) if volatile or not all(d.is_volatile for d in read.differences)]
+        reads: list[ChangedRead] = []
+        for host in dict.fromkeys(host for host, _ in self._names):
+            for variable in self._store.versions(host):
+                is_read_as_fact = variable.layer == "facts" and (host, "ansible_facts") in self._names
+                if is_read_as_fact or (host, variable.name) in self._names:
+                    reads += variable.reads
+        return [read for read in dict.fromkeys(reads) if volatile or not _is_only_volatile(read)]
+
+
+def _is_only_volatile(read: ChangedRead) -> bool:
+    return all(difference.is_volatile for difference in read.differences)
 
 
 def relevant(reads: Sequence[ChangedRead], source: str) -> Sequence[ChangedRead]:
     """Return `reads` with only the differences whose key the text `source` mentions, if it mentions any."""
     words = {_last_key(word).removesuffix("_lines") for word in re.findall(r"\w+", source)}
-    narrowed = (
-        _with_only(read, lambda each, read=read: _last_key(read.variable + each.path) in words) for read in reads
-    )
-    return [read for read in narrowed if read.differences] or reads
+    narrowed: list[ChangedRead] = []
+    for read in reads:
+        mentioned = tuple(each for each in read.differences if _last_key(read.variable + each.path) in words)
+        if mentioned:
+            narrowed.append(read._replace(differences=mentioned))
+    return narrowed or reads
 
 
-def _with_only(read: ChangedRead, keeps: Callable[[Difference], bool]) -> ChangedRead:
-    return read._replace(differences=tuple(filter(keeps, read.differences)))
+def _without_volatile(read: ChangedRead) -> ChangedRead:
+    return read._replace(differences=tuple(each for each in read.differences if not each.is_volatile))
 
 
 def explanation(reads: Iterable[ChangedRead], host: str, source: str, *, volatile: bool, hidden: bool) -> list[str]:
@@ -255,18 +278,16 @@ def explanation(reads: Iterable[ChangedRead], host: str, source: str, *, volatil
     says whether volatile values count. `hidden` hides all values.
     """
     if not volatile:
-        reads = (_with_only(read, lambda each: not each.is_volatile) for read in reads)
-    pairs = [(read, each) for read in relevant(list(reads), source) for each in read.differences]
-    shown = sorted(pairs, key=lambda pair: pair[1].is_volatile)[:_MAX_SHOWN]
+        reads = map(_without_volatile, reads)
+    pairs = [(read, difference) for read in relevant(list(reads), source) for difference in read.differences]
+    shown = sorted(pairs, key=lambda pair: pair[1].is_volatile)[:_MAX_SHOWN]  # volatile differences come last
     lines: list[str] = []
-    for read, each in shown:
+    for read, difference in shown:
         where = "" if read.host == host else f" on {read.host}"
-        values = f"was {each.planned} in the plan, but is now {each.now}"
-        what = (
-            f"{read.variable} has changed (values hidden)"
-            if hidden or read.is_hidden
-            else f"{read.variable}{each.path} {values}"
-        )
+        if hidden or read.is_hidden:
+            what = f"{read.variable} has changed (values hidden)"
+        else:
+            what = f"{read.variable}{difference.path} was {difference.planned} in the plan, but is now {difference.now}"
         lines.append(f"read by '{read.task}'{where}: {what}")
     lines += [
         f"if the output of '{read.task}' changes every time, remove its `check_mode: false`: plans then leave the "
@@ -284,7 +305,7 @@ def _last_key(path: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Reread:
-    """The result of one task or loop item in each view. `read` says which task it was."""
+    """The result of one task or loop item, in its three versions. `read` says which task it was."""
 
     stored: dict[str, Any]
     fresh: dict[str, Any]
@@ -302,7 +323,8 @@ class Reread:
         for name in {**planned, **fresh}:
             old, kept, new = (facts.get(name, ABSENT) for facts in (planned, stored, fresh))
             if old != new:
-                yield Versions("facts", name, kept, new, old, (self._changed(name, old, kept, new),))
+                read = self._changed(name, old, kept, new)
+                yield Versions("facts", name, stored=kept, fresh=new, planned=old, reads=(read,))
 
     def _changed(self, variable: str, planned: Any, stored: Any, fresh: Any) -> ChangedRead:
         return self.read._replace(variable=variable, differences=differences_of(planned, stored, fresh, self.mask))
@@ -327,10 +349,11 @@ def reread_of(
         planned = completed(step.answer, fresh) | {"failed": step.verdict is Verdict.FAILURE}
         if task.changed_when:
             planned["changed"] = fresh["changed"]
-        stored = pinned(planned, fresh) if traits.name else fresh
+        stored = pinned(planned, fresh) if traits.name else fresh  # only built-in modules have known volatile values
     elif step.result is not None:  # from check mode, so only the keys that both results have are compared
         common = completed({key: value for key, value in step.result.items() if key in fresh}, fresh)
-        planned, stored = fresh | common | {key: fresh[key] for key in ("changed", "failed")}, fresh
+        planned = fresh | common | {"changed": fresh["changed"], "failed": fresh["failed"]}
+        stored = fresh
     else:
         return None
     if planned == fresh:
@@ -351,18 +374,18 @@ def reread_of(
 def registered_versions(name: str, stored: dict[str, Any], rereads: Mapping[int, Reread], *, looped: bool) -> Versions:
     """Return the versions of the registered variable `name`. `rereads` holds the items that differ, by position."""
     if not looped:
-        only = rereads[0]
-        fresh, planned = only.replacing(stored, only.fresh), only.replacing(stored, only.planned)
-        return Versions("set_facts", name, stored, fresh, planned, (only.of_result(name),))
+        reread = rereads[0]
+        fresh, planned = reread.replacing(stored, reread.fresh), reread.replacing(stored, reread.planned)
+        return Versions("set_facts", name, stored, fresh, planned, (reread.of_result(name),))
 
     def loop_result(result_of: Callable[[Reread], Mapping[str, Any]]) -> Result:
         items = [
             rereads[position].replacing(item, result_of(rereads[position])) if position in rereads else item
             for position, item in enumerate(stored["results"])
         ]
-        return (
-            stored | {"results": items} | {key: any(item.get(key) for item in items) for key in ("changed", "failed")}
-        )
+        changed = any(item.get("changed") for item in items)
+        failed = any(item.get("failed") for item in items)
+        return stored | {"results": items, "changed": changed, "failed": failed}
 
     reads = tuple(each.of_result(f"{name}.results[{position}]") for position, each in rereads.items())
     fresh, planned = loop_result(lambda each: each.fresh), loop_result(lambda each: each.planned)

@@ -13,6 +13,7 @@ run unguarded, as do the tasks that read the variables they set. All other tasks
 from __future__ import annotations
 
 from collections import defaultdict
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
@@ -39,10 +40,12 @@ class UnplannedTasks:
     """
 
     def __init__(self, plan: Plan) -> None:
-        open_prefixes = {
-            name: {_prefix(step.address) for step in host.steps if step.open_ended} for name, host in plan.hosts.items()
-        }
-        self._prefixes = {host: prefixes for host, prefixes in open_prefixes.items() if prefixes}
+        # By host, how the addresses of the unguarded tasks begin. An included task's address extends its include's.
+        self._prefixes: dict[str, set[str]] = {}
+        for name, host in plan.hosts.items():
+            if prefixes := {_prefix(step.address) for step in host.steps if step.open_ended}:
+                self._prefixes[name] = prefixes
+        # By host, the variables that unguarded tasks have set.
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
         self.changes: defaultdict[str, list[str]] = defaultdict(list)
 
@@ -53,9 +56,14 @@ class UnplannedTasks:
     def _split(self, task: Task, work: Round) -> Iterator[Round]:
         if others := tuple(host for host in work.hosts if host not in self._prefixes):
             yield replace(work, hosts=others)
-        for host in filter(self._prefixes.get, work.hosts):
-            unplanned = _prefix(task.address).startswith(tuple(self._prefixes[host]))
-            yield OpenEndedRound(task.id, (host,), work.position, unplanned, self._variables[host])
+        for host in work.hosts:
+            if host in self._prefixes:
+                unplanned = self._is_unplanned(task, host)
+                yield OpenEndedRound(task.id, (host,), work.position, unplanned, self._variables[host])
+
+    def _is_unplanned(self, task: Task, host: str) -> bool:
+        prefixes = tuple(self._prefixes.get(host, ()))
+        return _prefix(task.address).startswith(prefixes)
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
@@ -64,18 +72,20 @@ class UnplannedTasks:
         if result.changed:
             self.changes[result.host].append(result.name or task.label)
         names = set(_variables_of(task, result))
-        if result.skipped and not _prefix(task.address).startswith(tuple(self._prefixes[result.host])):
+        if result.skipped and not self._is_unplanned(task, result.host):
             names.update(_variables_of_skipped(task))
-        for host in self._prefixes if task.run_once or task.delegate_facts else (result.host,):
-            # A template can also reach any of these variables through `vars` and `hostvars`.
-            self._variables[host] |= {*names, "vars", "hostvars"} if names else names
+        if names:  # a template can also reach any of these variables through `vars` and `hostvars`
+            names |= {"vars", "hostvars"}
+        may_affect_other_hosts = task.run_once or task.delegate_facts
+        affected_hosts = list(self._prefixes) if may_affect_other_hosts else [result.host]
+        for host in affected_hosts:
+            self._variables[host] |= names
             if result.includes:
                 self._prefixes[host].add(_prefix(task.address))
 
     def may_deviate(self, task: Task, host: str) -> bool:
         """Whether `task` is not part of the plan, or may read a variable that such a task has set."""
-        prefixes = tuple(self._prefixes.get(host, ()))
-        return bool(self._variables.get(host)) or _prefix(task.address).startswith(prefixes)
+        return bool(self._variables.get(host)) or self._is_unplanned(task, host)
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Let the handlers of an unguarded task run, whether or not the plan has them."""
@@ -95,11 +105,15 @@ def _is_unguarded(result: TaskResult) -> bool:
 def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
     """Yield the variables that `result` sets."""
     yield from filter(None, (result.register, *(result.register_vars or ())))
-    for layer, hosts in result.store.items():
-        for name in (name for values in hosts.values() for name in values if not name.startswith("discovered_")):
-            yield from (name, f"ansible_{name}", "ansible_facts") if layer == "facts" else (name,)
-    public = result.includes and read_boolean(task.args.get("public", False)) is not False
-    if public or result.add_hosts or result.add_groups:
+    for layer, variables_by_host in result.store.items():
+        for name in chain.from_iterable(variables_by_host.values()):
+            if name.startswith("discovered_"):  # such as the interpreter, which any module call may report
+                continue
+            yield name
+            if layer == "facts":  # the other ways to read a fact
+                yield from (f"ansible_{name}", "ansible_facts")
+    exposes_role_variables = result.includes and read_boolean(task.args.get("public", False)) is not False
+    if exposes_role_variables or result.add_hosts or result.add_groups:
         yield ANY_VARIABLE
 
 

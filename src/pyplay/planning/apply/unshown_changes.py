@@ -1,14 +1,14 @@
 """Find what an apply changes although its plan did not show that as a change.
 
 Such a change is allowed: the plan has said that the step is undecided, or is checked again. But nobody has read it, so
-the apply's summary names it.
+the apply's summary names it. An example is a `copy` whose `when` tests the output of an earlier command.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.steps import Expectation, Verdict
 from pyplay.planning.render.document import HIDDEN
 from pyplay.source.prefixes import short_name
@@ -23,21 +23,29 @@ _SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
 
 def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
     """Yield a plan's line, such as `~ path /etc/motd`, for each change of `done` that none of `planned` has shown."""
-    if any(step.replacement and step.replacement.sure for step in planned):
+    if any(step.replacement and step.replacement.sure for step in planned):  # the plan has shown a replacement
         return
     announced = [step for step in planned if not step.is_expected_idle]
     if any(step.verdict is Verdict.ACTION for step in announced):  # "it runs" covers whatever it does
         return
     changed = [each for each in done.resources if each.changes]
-    shown = {each.id for step in announced for each in step.preview if each.changes}
-    shown.update(each.id for step in announced for each in step.resources if step.change_of(each) is not Change.NONE)
+    shown = _shown_as_changing(announced)
     for resource in changed:
-        # The id of a new cloud resource is known only now.
-        if resource.id not in shown and not (resource.endpoint and shown):
+        may_have_new_id = resource.endpoint and shown  # the id of a new cloud resource is known only now
+        if resource.id not in shown and not may_have_new_id:
             identity = HIDDEN if done.private else resource.id.identity
             yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):
-        yield f"! {short_name(done.action)}"
+        yield f"! {short_name(done.action)}"  # an action without resources, such as a command
+
+
+def _shown_as_changing(steps: Sequence[Step]) -> set[ResourceId]:
+    """Return the resources for which the planned `steps` show a change, whether certain or only expected."""
+    shown: set[ResourceId] = set()
+    for step in steps:
+        shown.update(resource.id for resource in step.preview if resource.changes)
+        shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
+    return shown
 
 
 def _is_announced(step: Step) -> bool:

@@ -5,6 +5,10 @@ checked after the hosts are locked, so no other apply can come between the check
 
 A second apply of one plan would repeat its commands. So the plan is marked as applied before the first task, and the
 mark is taken back only if nothing can have changed.
+
+An *intent* announces a change in the ledger before it is made, so that a crash cannot leave it unrecorded. A plan's
+*basis* (`plan.ledger`) is what it assumed about the ledger. A *stack* holds the records of one playbook, and a *scope*
+is the machine or server that has a resource.
 """
 
 from __future__ import annotations
@@ -95,31 +99,47 @@ def record_apply(
     stack = plan.ledger.stack if plan.ledger else stack_of(project)
     with closing(open_ledger(project)) as ledger, ExitStack() as exit_stack:
         held_locks = locks or exit_stack.enter_context(locks_of(project, ledger, f"apply {stack}"))
-        pruned = {removal.key.scope for removal in plan.orphans.removals if plan.orphans.prunes}
-        held_locks.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan), *pruned)])
+        held_locks.take([scope_lock(scope) for scope in _scopes_to_lock(plan)])
         held_locks.retake_if_suspended()
         if locks is None:
             settle_intents(project, ledger)
-        reasons = list(stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh))
-        reasons = reasons or outdated_removals(plan, ledger)
-        if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):
-            reasons = ["it was already applied, in run {run} by {who} at {began}".format_map(applied)]
-        _refuse_stale(reasons, "nothing was applied")
+        _refuse_stale(_why_stale(project, plan, ledger, fingerprint), "nothing was applied")
+
         owner = plan.ledger.project if plan.ledger else project_of(project)
         join_stack(project, ledger, stack, owner)
         recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
         recording.begin()
+        # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)
         if fingerprint:
             recording.claim_plan(fingerprint)
-        recording.recorder.on_waking = lambda: _refuse_stale(
-            changes_by_others(plan, ledger, recording.run, recording.recorder.reported),
-            "the apply stops after its suspension",
-        )
+
+        def recheck_after_suspension() -> None:
+            """Another run may have taken the locks while this process was suspended, as by Ctrl-Z."""
+            changes = changes_by_others(plan, ledger, recording.run, recording.recorder.reported)
+            _refuse_stale(changes, "the apply stops after its suspension")
+
+        recording.recorder.on_waking = recheck_after_suspension
         yield recording
         recording.end()
+
+
+def _scopes_to_lock(plan: Plan) -> list[str]:
+    """Return the plan's hosts, the scopes of their resources, and the scopes that it prunes."""
+    hosts = [name for name, _ in planned_hosts(plan)]
+    pruned = {removal.key.scope for removal in plan.orphans.removals if plan.orphans.prunes}
+    return [*hosts, *hosts_by_scope(plan), *pruned]
+
+
+def _why_stale(project: Project, plan: Plan, ledger: Ledger, fingerprint: str) -> Iterable[str]:
+    """Return the reasons why `plan` can no longer be applied, if there are any."""
+    reasons = list(stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh))
+    reasons = reasons or outdated_removals(plan, ledger)
+    if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):
+        return ["it was already applied, in run {run} by {who} at {began}".format_map(applied)]
+    return reasons
 
 
 def _refuse_stale(reasons: Iterable[str], consequence: str) -> None:

@@ -78,8 +78,13 @@ class ReplayKey:
         """Return the key of the next answer to `question`."""
         templates = [label for _, _, label in self._state.stack] if self._state else []
         key = key_of((*question, self._name, templates))
-        count = self._counts[key] = self._counts.get(key, 0) + 1
-        undo_if_aborted(lambda: self._counts.update({key: self._counts[key] - 1}))
+        count = self._counts.get(key, 0) + 1
+        self._counts[key] = count
+
+        def undo_count() -> None:
+            self._counts[key] -= 1
+
+        undo_if_aborted(undo_count)
         return f"{key} {count}"
 
 
@@ -113,4 +118,6 @@ def during(replay_key: ReplayKey | None) -> Generator[None]:
 
 def key_of(question: Question) -> str:
     """Return the key of the answer to `question`."""
-    return f"{question[0]} {hashlib.blake2s(_dumps(question).encode(), digest_size=16).hexdigest()}"
+    kind = question[0]
+    digest = hashlib.blake2s(_dumps(question).encode(), digest_size=16).hexdigest()
+    return f"{kind} {digest}"
