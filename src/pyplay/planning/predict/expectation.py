@@ -4,6 +4,13 @@ After a command, nothing on a host is certain any more, and every later step is 
 apply must reckon with, but it tells a reader nothing. So each such item is evaluated once more, with present values in
 place of the unknown ones. The text of a plan then only counts the steps that are expected to do nothing.
 
+Say that a `stat` follows the command, and then a `file` with `when: not result.stat.exists`. The `stat` is *unsettled*,
+as the command may create or remove the path. So the `file` is *undecided*. If the path exists now, the `file` is
+expected to be skipped.
+
+Templates see present values only inside `Assumptions.call`. What the item would do with them is its *preview*, while
+its *probe* is the check-mode call from which the step was made. The *forecast* holds the effects of earlier tasks.
+
 An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply checks and does the same as
 it would without it, and names the change in its summary.
 """
@@ -14,7 +21,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Effect
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, Step, Verdict
 from pyplay.planning.predict.predicted_results import facts_changed_by
@@ -79,8 +86,10 @@ class ExpectedItem:
         if expected is Expectation.RUNS:
             self._add_to_forecast()
         step = replace(self._step, expected=expected)
-        if not (step.is_expected_idle or step.harmless) and Doubt.OUTDATED in assumptions.refused:
-            # An outdated value must not hide a step, but a preview with it tells more than none.
+        may_change = not (step.is_expected_idle or step.harmless)
+        if may_change and Doubt.OUTDATED in assumptions.refused:
+            # A present value is outdated if the plan expects to change it. Such a value must not hide a step, so the
+            # expectation was made without it. But a preview with it tells more than none.
             assumptions = Assumptions(Doubt.OUTDATED)
             shown = await self._evaluate(assumptions) or shown
         if step.is_uncertain or assumptions.is_used:
@@ -112,30 +121,39 @@ class ExpectedItem:
 
     def _add_to_forecast(self) -> None:
         """Tell later tasks of the changes that the previews have found, as expected but not certain."""
-        previews = (each.preview for each in self._outcomes or () if each.preview.changes)
-        if changing := tuple(each for preview in previews for each in preview.resources if each.changes):
-            self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, expected=changing))
+        changing: list[Resource] = []
+        for outcome in self._outcomes or ():
+            if outcome.preview.changes:
+                changing += [resource for resource in outcome.preview.resources if resource.changes]
+        if changing:
+            self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, expected=tuple(changing)))
 
     def _followed_task(self, cause: str) -> str:
         """Return the earlier task because of which the step is not certain. The plan's text names it."""
         forecast = self._probe.forecast
-        tasks = (cause, forecast.task_with_mark(OPAQUE), self._step.decided_by, forecast.first)
-        earlier = (name for name in (*tasks, forecast.task_with_mark(UNSEEN)) if name and name != self._task.label)
-        return str.__str__(next(earlier, ""))
+        candidates = (
+            cause,
+            forecast.task_with_mark(OPAQUE),  # it may change anything
+            self._step.decided_by,  # the step needs its result
+            forecast.first,  # the first that may change something
+            forecast.task_with_mark(UNSEEN),  # it counts as no change, but the plan has not run it
+        )
+        earlier = (name for name in candidates if name and name != self._task.label)
+        return str.__str__(next(earlier, ""))  # a plain `str`, even from a subclass
 
     def _may_remove(self, step: Step) -> bool:
         """Whether the step may remove something. Such a step is listed even if it is expected to do nothing."""
-        found = (*step.preview, *(each for call in step.probes for each in call.resources))
+        probed = [resource for call in step.probes for resource in call.resources]
         args = self._item.arguments or self._task.args
         if unknown_in((args.get("state"), args.get("force"))) is not None or is_template(args.get("state")):
             return True
-        return may_destroy(args) or any(each.change is Change.REMOVE for each in found)
+        return may_destroy(args) or any(each.change is Change.REMOVE for each in (*step.preview, *probed))
 
     def _declaration(self, step: Step) -> str:
-        """Return the line of `read_only_tasks` to suggest, if running the task would tell the plan more."""
-        is_open = step.harmless and not step.is_expected_idle
+        """Return the line of the setting `read_only_tasks` to suggest, if running the task would tell the plan more."""
+        is_candidate = step.harmless and not step.is_expected_idle
         may_run_already = any(each.preview.only_reads for each in self._outcomes or ())
-        if not is_open or may_run_already or is_declared(self._task, self._item.context.settings):
+        if not is_candidate or may_run_already or is_declared(self._task, self._item.context.settings):
             return ""
         return suggested_declaration(self._task)
 
@@ -155,7 +173,8 @@ class ExpectedItem:
         for item_vars in items:
             templar = base.with_vars({**facts, **item_vars})
             runs, preview = self._runs(templar, assumptions), Preview()
-            if runs is not False or self._step.item != WHOLE_TASK:
+            has_own_step = self._step.item != WHOLE_TASK
+            if runs is not False or has_own_step:
                 with suppress(AuthorError, BlockingLookup):
                     preview = await self._preview(templar, assumptions, runs=bool(runs))
             facts.update(_facts_of(preview))
@@ -176,17 +195,25 @@ class ExpectedItem:
             )
             return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
         if step.verdict is Verdict.NONE:
-            # `_source` is the file on the controller from which a call takes its content.
-            sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
-            has_new_source = any(map(self._probe.journal.forecast(CONTROLLER).writes, sources))
-            if step.replacement or has_new_source or will_be_disturbed(list(step.resources), forecast.expected):
+            if self._may_get_work():
                 return Preview(answer, is_outdated=True)
             return Preview(answer, changes=False)
         if self._probe.unknown_content is not None and not (step.replacement or step.recreated):
-            return None
+            return None  # it was probed with a placeholder text, and the real one may be what the file has
         if answer.get("skipped"):  # it has no check mode
-            return Preview(changes=True if traits_of(step.action).text == "command" else None)
+            is_command = traits_of(step.action).text == "command"
+            return Preview(changes=True if is_command else None)
         return Preview(answer, changes=True)
+
+    def _may_get_work(self) -> bool:
+        """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
+        step = self._step
+        # `_source` is the file on the controller from which a call takes its content.
+        sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
+        has_new_source = any(map(self._probe.journal.forecast(CONTROLLER).writes, sources))
+        if step.replacement or has_new_source:
+            return True
+        return will_be_disturbed(list(step.resources), self._probe.forecast.expected)
 
     def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
         """Return the variables of each loop item that the step stands for. `[{}]` keeps the item's own variables."""
@@ -196,13 +223,15 @@ class ExpectedItem:
         if unknown is None or unknown.present is not None:
             return [{}]
         with suppress(AuthorError, BlockingLookup, IndexError):  # an item such as "/srv/{{ ansible_fqdn }}"
-            return [list(evaluate_loop(self._task, templar).variables())[position]]
+            all_items = list(evaluate_loop(self._task, templar).variables())
+            return [all_items[position]]
         return [{}]
 
     def _runs_without_items(self, templar: Templar, assumptions: Assumptions) -> bool | None:
         """Like `_runs`, with unknown loop variables. A false `when` often guards a loop that cannot be evaluated."""
         control = self._task.loop_control
-        names = ("item", "ansible_loop", *((control.loop_var, control.index_var) if control else ()))
+        custom_names = (control.loop_var, control.index_var) if control else ()
+        names = ("item", "ansible_loop", *custom_names)
         unknown = Unknown(self._step.reason, defined=True)
         return self._runs(templar.with_vars({str(name): unknown for name in names if name}), assumptions)
 
@@ -236,8 +265,9 @@ class ExpectedItem:
         if name == "set_fact":
             return Preview({**success, "ansible_facts": dict(args)}, changes=False)
         if name == "assert":
-            conditions = args.get("that")
-            if assumptions.call(truth_of, templar, conditions if is_list(conditions) else [conditions], "that") is True:
+            that = args.get("that")
+            conditions = that if is_list(that) else [that]
+            if assumptions.call(truth_of, templar, conditions, "that") is True:
                 return Preview(success, changes=False)
         if name == "include_vars" and self._answer is not None:
             return Preview(self._answer, changes=False)
@@ -255,10 +285,13 @@ class ExpectedItem:
         ]
         if self._step.item != WHOLE_TASK:
             return Present(results[0])
-        states = {key: any_of([each[key] for each in results]) for key in ("changed", "failed")}
-        runs = {each.runs for each in self._outcomes}
-        skipped = predicted.derived() if None in runs else True not in runs
-        return Present({**states, "skipped": skipped, "results": results})
+        changed = any_of([each["changed"] for each in results])
+        failed = any_of([each["failed"] for each in results])
+        if any(each.runs is None for each in self._outcomes):
+            skipped = predicted.derived()  # unknown, for the same reason
+        else:
+            skipped = not any(each.runs for each in self._outcomes)
+        return Present({"changed": changed, "failed": failed, "skipped": skipped, "results": results})
 
     def present_value(self, name: str, before: Present | None) -> Present | None:
         """Return the present value of the variable `name`, which the item may set. `before` is that before the item."""
@@ -274,8 +307,9 @@ class ExpectedItem:
             return before._replace(doubt=Doubt.OUTDATED) if before and is_changed else before
         if not all(each.runs and name in _facts_of(each.preview) for each in running):
             return None
-        last = running[-1].preview
-        return Present(_facts_of(last)[name], Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE)
+        last = running[-1].preview  # it overwrites what the earlier items have set
+        doubt = Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE
+        return Present(_facts_of(last)[name], doubt)
 
 
 def _facts_of(preview: Preview) -> Mapping[str, Any]:

@@ -3,6 +3,10 @@
 Tasks are *probed*: they run in check mode and report the resources that they would change. The values that they
 register may be `Unknown` until the plan is applied. Each task or loop item becomes a *step* of the plan.
 
+The engine sends each task in a *round*, a request to run it on some hosts. The round's `uncertainty` says why the real
+run may not get that far, as for a handler whose notifying task only may change. The *journal* holds the predicted
+effects of the tasks so far, and the *ledger* what earlier runs have made, like Terraform's state.
+
 This module handles whole tasks and loops. The module `planned_item` handles each item.
 """
 
@@ -63,8 +67,8 @@ class PlanMode(RunMode):
 
     def __init__(self, journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool = False) -> None:
         self._path, self.ledger_view, self._only_shown = journal, ledger_view, only_shown
-        self._routes: dict[str, object] = {}
-        self._rounds: dict[str, PlanRound] = {}
+        self._routes: dict[str, object] = {}  # by host: the last connection and become options that worked
+        self._rounds: dict[str, PlanRound] = {}  # by host: its latest round
 
     @cached_property
     def _journal(self) -> ForecastLog:
@@ -113,6 +117,7 @@ def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> b
     """
     if ledger_view is None or not contacts_host(task):
         return bool(task.lifecycle)
+    # A delegated task or a third-party module may manage resources elsewhere, whose taints are not looked up here.
     may_change_other_scope = task.delegate_to or not traits_of(task.resolved_action).name
     return bool(
         asks_for_replacement(task)
@@ -129,7 +134,9 @@ class _PlannedTask(TaskHooks):
 
     def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, setup: _ItemSetup) -> None:
         self._is_expected = work.uncertainty is None or work.uncertainty.expected
-        self._run, self._recorder, self._setup, self._guarded = run, TaskRecorder(run, ledger_view), setup, work.guarded
+        self._run, self._setup = run, setup
+        self._recorder = TaskRecorder(run, ledger_view)
+        self._guarded = work.guarded  # a `rescue` section would handle its failure
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items_known = True
         # By loop position, the events on which items wait until the earlier items are planned.
@@ -139,7 +146,9 @@ class _PlannedTask(TaskHooks):
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
             run.base = run.base.with_vars(self._failure_vars)
-        if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
+        if cause := setup.journal.forecast(CONTROLLER).task_with_mark(
+            REGROUPS
+        ):  # an undecided `add_host` or `group_by`
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
 
@@ -157,13 +166,14 @@ class _PlannedTask(TaskHooks):
             recorder.position = WHOLE_TASK
         probe = ItemProbe(recorder, setup.journal, self._wait_for_earlier_items, setup.routes)
         uncertainty = self._conditions.uncertainty
-        reach = Reach(
-            is_certain=uncertainty is None, expected=None if self._conditions.may_break else self._is_expected
-        )
+        is_expected = None if self._conditions.may_break else self._is_expected  # `break_when` may have ended the loop
+        reach = Reach(is_certain=uncertainty is None, expected=is_expected)
         return PlannedItem(probe, uncertainty, reach, guarded=self._guarded, action_run=setup.action_run).run()
 
     def item_ended(self) -> None:
-        if turn := self._positions.pop(len(self._run.outcomes), None):
+        """Wake the next item, if it has been started ahead of its turn."""
+        next_position = len(self._run.outcomes)
+        if turn := self._positions.pop(next_position, None):
             turn.set()
 
     async def _wait_for_earlier_items(self, position: int) -> None:
@@ -189,45 +199,54 @@ class _PlannedTask(TaskHooks):
             return {}
         control = self._run.task.loop_control or LoopControl()
         names = [str(self._run.base.resolve(name)) for name in (control.loop_var, control.index_var) if name]
-        return dict.fromkeys(
-            (*names, "ansible_loop"), Unknown(uncertainty.reason, uncertainty.decided_by, defined=True)
-        )
+        unknown = Unknown(uncertainty.reason, uncertainty.decided_by, defined=True)
+        return dict.fromkeys((*names, "ansible_loop"), unknown)
 
     def _uncertainty_after(self, error: AuthorError) -> Uncertainty | None:
+        """Return why the real run may not hit `error`, or None if it is certain to."""
         return self._conditions.uncertainty or uncertainty_about(
             error, self._setup.journal.forecast(variables_of(self._run.host))
         )
 
     def _for_controller(self, finished: TaskResult) -> TaskResult:
-        """Return the task's result. If it is partly unknown, later tasks get the prediction through `register`."""
+        """Return the task's result as it is sent to the engine."""
+        if any(PREDICTED_RESULT_KEY in ended.result for ended in self._run.outcomes):
+            return self._with_prediction(finished)
+        task, result = self._run.task, finished.result
+        if task.register or finished.failed or finished.unreachable or not contacts_host(task):
+            return finished
+        # A plan shows steps instead of results.
+        return replace(finished, result={key: result[key] for key in _SUMMARY_KEYS if key in result})
+
+    def _with_prediction(self, finished: TaskResult) -> TaskResult:
+        """Split a partly unknown result: `register` gets the prediction, and the engine a result without unknowns."""
         result = finished.result
-        if not any(PREDICTED_RESULT_KEY in ended.result for ended in self._run.outcomes):
-            if self._run.task.register or finished.failed or finished.unreachable or not contacts_host(self._run.task):
-                return finished
-            # A plan shows steps instead of results.
-            return replace(finished, result={key: result[key] for key in _SUMMARY_KEYS if key in result})
-        predicted = (
-            result[PREDICTED_RESULT_KEY] if PREDICTED_RESULT_KEY in result else self._predicted_loop_result(result)
-        )
+        if PREDICTED_RESULT_KEY in result:
+            predicted = result[PREDICTED_RESULT_KEY]
+        else:
+            predicted = self._predicted_loop_result(result)
         register_vars = {finished.register: predicted} if finished.register else finished.register_vars
         if self._failure_vars:  # ansible_failed_task and ansible_failed_result stay set after the rescue
             register_vars = self._failure_vars | (register_vars or {})
+
+        # Two extra keys tell the engine whether the task's handlers are certain to run, and whether they are expected.
         plain = {**outcome.without_internal_keys(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
-        changed = expected_value(expected_value(predicted)["changed"])
+        expected_result = expected_value(predicted)  # if the host stays as it is now
+        changed = expected_value(expected_result["changed"])
         plain[EXPECTS_CHANGE] = None if isinstance(changed, Unknown) else bool(changed)
         return replace(finished, register=None, register_vars=register_vars, result=plain)
 
     def _predicted_loop_result(self, result: ResultView) -> Any:
         """Return the loop result that later tasks see if the result of an item is unknown."""
-        items = [
-            with_loop_variables(ended.result[PREDICTED_RESULT_KEY], item_vars)
-            if PREDICTED_RESULT_KEY in ended.result
-            else outcome.without_internal_keys(ended.result)
-            for ended, (_, item_vars) in zip(self._run.outcomes, self._recorder.positions.values(), strict=True)
-        ]
+        items: list[Any] = []
+        for ended, (_, item_vars) in zip(self._run.outcomes, self._recorder.positions.values(), strict=True):
+            if PREDICTED_RESULT_KEY in ended.result:
+                items.append(with_loop_variables(ended.result[PREDICTED_RESULT_KEY], item_vars))
+            else:
+                items.append(outcome.without_internal_keys(ended.result))
         states = {key: _state_of_loop(items, key) for key in ("changed", "failed")}
         unknown = next(item for item in items if isinstance(item, Unknown))
-        if self._conditions.may_break:
+        if self._conditions.may_break:  # not even the number of results is known
             return unknown.derived(defined=True)
         if any(step.is_uncertain for each in self._run.outcomes for step in steps_of(each)):
             states["skipped"] = unknown.derived()

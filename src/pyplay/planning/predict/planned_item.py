@@ -9,6 +9,12 @@ An item has two results:
 - The engine gets a plain result. In it, "may change" counts as changed, so that handlers are planned.
 - Later tasks see the *predicted* result, which may be unknown in whole or in part.
 
+The *forecast* holds what the tasks planned so far will change, including *marks* such as "may set any variable". A step
+is *settled* if none of that can affect what its probe saw, and *harmless* if it changes nothing itself.
+
+The item takes the path of an ordinary run, which three methods intercept, from the outside in: `_decide` wraps the
+whole item with its `when`, `_attempt_once` replaces the `until` loop, and `_act` replaces the action.
+
 Once the step is made, `expectation` adds what the item does if the host stays as it is now.
 """
 
@@ -110,11 +116,14 @@ class PlannedItem:
         self._cause = ""  # the earlier task that may make that answer wrong
         self._unknown_variables: dict[str, Unknown] = {}  # those that the item sets
         self._planned: Step | None = None
-        self._lifecycle = action_run and PlannedLifecycle(probe, self._conditions, action_run, lambda: self._planned)
+        self._lifecycle: PlannedLifecycle | None = None
+        if action_run is not None:
+            self._lifecycle = PlannedLifecycle(probe, self._conditions, action_run, lambda: self._planned)
 
     def run(self) -> Awaitable[ItemOutcome]:
         """Plan the item, and return its outcome with its step attached."""
         ledger_view = self._recorder.ledger_view
+        trusts_ledger = ledger_view and ledger_view.trusts  # `--no-refresh`
         parts = ItemParts(
             conditions=self._conditions,
             around_item=(self._decide,),
@@ -122,13 +131,13 @@ class PlannedItem:
             action_options=self._probe.action_options,
             around_action=(self._act,),
             around_call=(self._probe.call,),
-            find_unchanged=None if ledger_view and ledger_view.trusts else find_unchanged,
+            find_unchanged=None if trusts_ledger else find_unchanged,
         )
         parts = self._lifecycle.around(parts) if self._lifecycle else parts
         return self._recorder.run(self._recorder.following_ids(parts), self._steps)
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
-        self._probe.machine()  # the journal must know the location of every machine that has a step
+        self._probe.machine()  # the forecast log must know the location of every machine that has a step
         return self._recorder.step(verdict, **fields)
 
     def _steps(self) -> tuple[Step, ...]:
@@ -144,7 +153,13 @@ class PlannedItem:
         return Effects(self._probe.journal, self._item.task, self._probe.machine(), self._item.play.basedir)
 
     @property
+    def _variables_forecast(self) -> Forecast:
+        """What earlier tasks may do to the host's variables, as opposed to its machine."""
+        return self._probe.journal.forecast(variables_of(self._item.host))
+
+    @property
     def _shape(self) -> ResultShape:
+        """The builder of the task's predicted results."""
         task = self._item.task
         continues = (
             self._guarded or task.failed_when or lenient_flag(self._item.templar(), task.ignore_errors, "ignore_errors")
@@ -156,7 +171,8 @@ class PlannedItem:
     async def _decide(self, proceed: RunItem) -> Result:
         """Return the item's result. An error that the real run may not hit leaves the item undecided."""
         try:
-            if self._recorder.position == WHOLE_TASK and self._conditions.uncertainty is not None:
+            is_unknown_loop = self._recorder.position == WHOLE_TASK  # one step stands for all of its items
+            if is_unknown_loop and self._conditions.uncertainty is not None:
                 await self._item.evaluate_no_log(self._item.templar())
                 result = self._leave_undecided(self._conditions.uncertainty)
             else:
@@ -164,14 +180,13 @@ class PlannedItem:
                 if self._item.task.kind in INCLUDES and not self._conditions.skips:
                     self._check_include()
         except AuthorError as error:
-            uncertainty = self._conditions.uncertainty or uncertainty_about(
-                error, self._probe.journal.forecast(variables_of(self._item.host))
-            )
+            uncertainty = self._conditions.uncertainty or uncertainty_about(error, self._variables_forecast)
             if uncertainty is None:
                 return author_failure(error)
             result = self._leave_undecided(uncertainty)
         step = self._planned
         if step and step.verdict is Verdict.UNDECIDED and not step.harmless and self._conditions.uncertainty:
+            # Record the present state of its files, so that the apply notices if they are edited after the plan.
             self._planned = await with_probes(step, self._probe)
         await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
         return result
@@ -218,7 +233,8 @@ class PlannedItem:
             # Read the file anyway, so that only the variables in it become unknown.
             self._answer = result = await self._read_variables_file()
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or {})
-        if traits_of(self._item.task.resolved_action).ahead == "command" and traits.never_changed(self._item.task):
+        is_command_or_shell = traits_of(self._item.task.resolved_action).ahead == "command"
+        if is_command_or_shell and traits.never_changed(self._item.task):
             self._safe_arguments()  # the command line decides whether the plan runs it
         result, final = await self._item.attempt()
         if final:
@@ -242,35 +258,40 @@ class PlannedItem:
     def _leave_undecided(self, uncertainty: Uncertainty, names: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Plan the item as undecided, and return its result. `names` are the variables that it would set."""
         refuse_ahead()  # effects must be recorded in item order
-        task, row = self._item.task, traits_of(self._item.task.resolved_action)
+        task, action = self._item.task, traits_of(self._item.task.resolved_action)
         unknown = Unknown(uncertainty.reason, uncertainty.decided_by)
         args = self._safe_arguments()
-        if row.layer == "set_facts" and not any(is_template(name) or name.startswith("_") for name in task.args):
+        is_set_fact = action.layer == "set_facts"
+        if is_set_fact and not any(is_template(name) or name.startswith("_") for name in task.args):
             names = {name: None for name in task.args if name != "cacheable"}
         # An include that is not loaded, or variables whose names are unknown, may change any later task.
-        open_ended = names is None and (row.statement or row.layer in ("set_facts", "include_vars"))
-        harmless = not (open_ended or row.regroups) and (not contacts_host(task) or self._is_harmless(args))
-        gathers_facts = row.shown == "facts"
+        open_ended = names is None and (action.statement or action.layer in ("set_facts", "include_vars"))
+        affects_later_tasks = open_ended or action.regroups
+        harmless = not affects_later_tasks and (not contacts_host(task) or self._is_harmless(args))
+
+        gathers_facts = action.shown == "facts"
         if gathers_facts:
             self._set_unknown(altered_facts(self._item.base.scope.get("ansible_facts"), self._probe.forecast), unknown)
         self._set_unknown([*(names or ()), *traits.fact_names(task, args)], unknown)
+
         self._recorder.calls.clear()
         self._planned = self._undecided_step(uncertainty, harmless=harmless, open_ended=open_ended)
+
+        # Tell later tasks what this one may do. Of a host that does not exist yet, not even the facts' names are known.
         if open_ended or (gathers_facts and self._probe.forecast.task_with_mark(ABSENT)):
             self._effects.mark(variables_of(self._item.host), OPEN_ENDED)
             self._planned = replace(self._planned, open_ended=True)
-        if row.regroups:
+        if action.regroups:
             self._effects.mark(CONTROLLER, REGROUPS)
-        elif gathers_facts or not row.name:  # a third-party module may return any fact
+        elif gathers_facts or not action.name:  # a third-party module may return any fact
             self._effects.mark(variables_of(self._item.host), NEW_FACTS)
-        if (row.contacts_host or open_ended) and not harmless and not uncertainty.contingent:
-            self._effects.add_possible(args)
-        if harmless and not uncertainty.contingent:
-            self._mark_unseen(args)
-        # A declaration says that a task changes nothing, but not that it reports so.
-        declared = is_declared(task, self._item.context.settings)
-        reports_change = not harmless or declared or task.changed_when or traits.is_temporary(task, args)
-        may_change = not traits.never_changed(task) and bool(reports_change)
+        if not uncertainty.contingent:  # the forecast leaves out what happens only after a failure, as in `rescue`
+            if harmless:
+                self._mark_unseen(args)
+            elif action.contacts_host or open_ended:
+                self._effects.add_possible(args)
+
+        may_change = self._may_report_change(args, harmless=harmless)
         try:
             self._item.outcome.notify = notifications_of(self._item.templar(), task) if may_change else ()
         except AuthorError:  # the handler names are unknown, so any handler may run
@@ -278,8 +299,20 @@ class PlannedItem:
         predicted = unknown.derived(defined=self._reach.is_certain)  # even a skipped task registers a result
         return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: predicted}
 
+    def _may_report_change(self, args: ModuleOptions, *, harmless: bool) -> bool:
+        """Whether an undecided item may report `changed`, and so notify its handlers. Even a harmless one may."""
+        task = self._item.task
+        if traits.never_changed(task):
+            return False
+        # The setting `read_only_tasks` declares that a task changes nothing, but not that it reports so.
+        declared = is_declared(task, self._item.context.settings)
+        return bool(not harmless or declared or task.changed_when or traits.is_temporary(task, args))
+
     def _mark_unseen(self, args: ModuleOptions) -> None:
-        """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read."""
+        """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read.
+
+        `shell: make > /tmp/log` with `changed_when: false` counts as harmless, yet a later `cat /tmp/log` needs it.
+        """
         task = self._item.task
         if contacts_host(task) and not (
             traits.is_read(task)
@@ -360,7 +393,7 @@ class PlannedItem:
         except ActionFailed as error:
             if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
-            if cause := self._probe.journal.forecast(variables_of(self._item.host)).task_with_mark(OPEN_ENDED):
+            if cause := self._variables_forecast.task_with_mark(OPEN_ENDED):
                 Unknown(f"what '{cause}' installs or creates").refuse()
             raise
         if name == "set_fact" and unknown is not None:
@@ -383,12 +416,10 @@ class PlannedItem:
         if verdict is Verdict.UNDECIDED:
             Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
         if verdict is Verdict.FAILURE:
-            failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
-            lacks = {LACKS: list(judgement.lacks)} if judgement.lacks else {}
-            self._planned = self._step(verdict, reason=judgement.problem, answer=to_stored(failure | lacks))
-            return failure
+            return self._conclude_failure(answer, judgement)
         if verdict is Verdict.READ:
             return self._conclude_read(args, answer, cause)
+
         reason = self._drop_unknown_values(cause)
         if answer.get("skipped") and verdict is Verdict.ACTION:  # the apply has nothing to compare
             self._recorder.calls.clear()
@@ -402,12 +433,23 @@ class PlannedItem:
             self._mark_unseen(args)
         else:
             self._effects.add_planned(step, args)
+        return self._result_of(step, verdict, args, answer)
+
+    def _conclude_failure(self, answer: Result, judgement: Judgement) -> Result:
+        """Create the step of an item that the real run would fail, too, and return its result."""
+        failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
+        lacks = {LACKS: list(judgement.lacks)} if judgement.lacks else {}
+        self._planned = self._step(Verdict.FAILURE, reason=judgement.problem, answer=to_stored(failure | lacks))
+        return failure
+
+    def _result_of(self, step: Step, verdict: Verdict, args: ModuleOptions, answer: Result) -> Result:
+        """Return the result that later tasks see. The probe's `answer` holds only if there is surely nothing to do."""
         if verdict is Verdict.NONE and step.settled and not self._recorder.detached:
-            if uses_result(self._item.task) or fact_names_in(answer):
+            if uses_result(self._item.task) or fact_names_in(answer):  # `apply --no-refresh` reuses it
                 self._planned = replace(step, result=to_stored(answer))
             return answer
         unknown = self._shape.after(step, args, answer, could_run=not self._probe.forecast.first)
-        if not traits_of(self._item.task.resolved_action).name:
+        if not traits_of(self._item.task.resolved_action).name:  # a third-party module may return any fact
             self._effects.mark(variables_of(self._item.host), NEW_FACTS)
         self._set_unknown(fact_names_in(answer), unknown.derived())
         return {PREDICTED_RESULT_KEY: unknown}
@@ -433,11 +475,12 @@ class PlannedItem:
     def _conclude_read(self, args: ModuleOptions, answer: dict[str, Any], cause: str) -> dict[str, Any]:
         """Create the step of an item that only reads. `cause` names an earlier task that may change what it reads."""
         facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
-        if traits_of(self._item.task.resolved_action).shown == "facts" and facts:
+        gathers_facts = traits_of(self._item.task.resolved_action).shown == "facts"
+        if gathers_facts and facts:  # only the facts that earlier tasks may change become unknown
             answer["ansible_facts"] = predicted_facts(facts, self._probe.forecast, str(args.get("fact_path") or ""))
             if cause:
                 self._effects.mark(variables_of(self._item.host), NEW_FACTS)
-        elif cause:
+        elif cause:  # as for a `stat` of a file that an earlier task writes: the whole result is unknown
             self._planned = self._step(Verdict.READ, settled=False, reason=f"what '{cause}' does", calls=())
             changed = None if self._probe.is_read_only_run else False
             unknown = self._shape.unknown(f"what '{self._item.task.label}' reads after '{cause}'", changed=changed)

@@ -5,6 +5,10 @@ its relevant parts are sent along with each call.
 
 Say that one task will link `/srv/current` to `/srv/v2`, and the next writes `/srv/current/app.conf`. The host is told
 of the link, and so reports the file that the apply will really write.
+
+A query of the forecast returns the name of the responsible task, the *cause*, or "". `forecast.first` is the first task
+that may change anything, and the mark `OPAQUE` means that one may have changed everything, as a command may. Where no
+prediction is possible, `Unknown.refuse()` raises an error that leaves the item undecided until the apply.
 """
 
 from __future__ import annotations
@@ -61,11 +65,12 @@ class ItemProbe:
     Look-ahead may send the probe before earlier items are planned. The function `turn` takes a loop position, and waits
     until the items before that position have recorded their effects.
 
-    `routes` holds, by host, the last connection and become options that worked.
+    `journal` has the forecasts of all machines. `routes` holds, by host, the last connection and become options that
+    worked.
 
     Attributes:
         is_read_only_run: Whether the real run would do no more than the probe does.
-        unsure: Whether any call returned `Finding.unsure`.
+        unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
         unknown_content: Set if the content of the file to write is unknown.
     """
 
@@ -94,8 +99,9 @@ class ItemProbe:
         machine = self.recorder.machine()
         if machine != CONTROLLER and not self.journal.is_located(machine):
             with suppress(AuthorError):
-                there = self._item.context.variables.templar(self._item.target, self._item.play, self._item.task)
-                self.journal.locate(machine, _location(there))
+                item = self._item
+                target_templar = item.context.variables.templar(item.target, item.play, item.task)
+                self.journal.locate(machine, _location(target_templar))
         return machine
 
     def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
@@ -106,7 +112,9 @@ class ItemProbe:
         really_runs = may_run and background is None and not self.forecast.first
         self.is_read_only_run = always_checks or really_runs
         diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
-        return ActionOptions(not really_runs, diff, None)  # a job is probed in the foreground
+        return ActionOptions(
+            check_mode=not really_runs, diff=diff, background=None
+        )  # a job is probed in the foreground
 
     def _is_needed_read(self) -> bool:
         """Whether the item is a command that only reads, and whose result later tasks may use.
@@ -123,12 +131,12 @@ class ItemProbe:
         )
 
     def _resources_from_ledger(self, args: ModuleOptions, call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
-        """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
+        """Return a call's resources as the last run has recorded them, if `--no-refresh` allows skipping the call."""
         ledger_view = self.recorder.ledger_view
         if ledger_view is None or not ledger_view.trusts or uses_result(self._item.task):
             return ()
         always_acts = args.get("state") in ("restarted", "reloaded", "touch")
-        has_unknown_blob = call_options.get("blobs") and "checksum" not in args
+        has_unknown_blob = call_options.get("blobs") and "checksum" not in args  # content that `args` do not identify
         if always_acts or has_unknown_blob or self.forecast.task_with_mark(OPAQUE):
             return ()
         claimant = ledger_view.stack, self._item.host, self._item.task.address, self.recorder.claimant.key()
@@ -143,8 +151,9 @@ class ItemProbe:
         forecast = self.forecast
         if not forecast.first and not self._own_forecast.first:
             return {}
-        keys = (key for each in reached for key in (each.id, *each.missing))
-        paths = [*traits.paths_in(args), *(key.identity for key in keys if key.kind == "path")]
+        paths = traits.paths_in(args)
+        for resource in reached:
+            paths += [key.identity for key in (resource.id, *resource.missing) if key.kind == "path"]
         return forecast.along(paths) | self._own_forecast.along(paths) | forecast.homes(args.values())
 
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
@@ -161,17 +170,20 @@ class ItemProbe:
         route = self._routes[self._item.target] = await remote.route()
         if self.recorder.ledger_view is None:  # the apply needs the route to compare the host with the plan
             self.recorder.claimant.take_route(*route)
+
         await self._wait_for_turn(self.recorder.position)
         for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
-            sent, predicted = predicted, predicted | self._predicted_paths(args, finding.resources)
+            sent = predicted
+            predicted = sent | self._predicted_paths(args, finding.resources)
             if predicted == sent:
                 break
             finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
+
         self.unsure |= finding.unsure
         if changing := tuple(each for each in finding.resources if each.changes):
             self._own_forecast.add(Effect(task=self._item.task.label, resources=changing))
-        # An action plugin's call may depend on its earlier calls.
-        if not traits_of(self._item.task.resolved_action).name:
+        is_third_party = not traits_of(self._item.task.resolved_action).name
+        if is_third_party:  # an action plugin's call may depend on changes that its earlier calls have only predicted
             self.unsure |= any(module_call.changed for module_call in self.recorder.calls)
         return finding
 
@@ -191,7 +203,8 @@ class ItemProbe:
         """Run the action. A file with partly unknown content is probed with the known part."""
         if unknown_in(call.args.get("validate")) is not None:  # check mode does not validate
             call = replace(call, args={name: value for name, value in call.args.items() if name != "validate"})
-        if not traits_of(call.task.resolved_action).name and await cast("TaskRemote", call.remote).device():
+        is_third_party = not traits_of(call.task.resolved_action).name
+        if is_third_party and await cast("TaskRemote", call.remote).device():
             return await self._run_on_device(call)
         answer, self.unknown_content = await run_with_known_content(call)
         return answer
@@ -201,8 +214,10 @@ class ItemProbe:
         answer, _ = await run_with_known_content(call)
         device = cast("Device", await cast("TaskRemote", call.remote).device())
         is_read = self.is_read_only_run or traits.is_read(call.task)
-        if device.has_held_back and (is_read or len(self.recorder.calls) != 1 or not answer.get("diff")):
-            Unknown("what the device answers to a request that may change it").refuse()  # no step could show it
+        # A request that may change the device is held back. A step can show that only as the diff of a single call.
+        can_be_shown = not is_read and len(self.recorder.calls) == 1 and answer.get("diff")
+        if device.has_held_back and not can_be_shown:
+            Unknown("what the device answers to a request that may change it").refuse()
         if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
             Unknown("what the action plugin sends outside check mode").refuse()
         # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
@@ -222,6 +237,7 @@ class ItemProbe:
         if isinstance(error, ActionFailed):  # a source file on the controller may not exist yet
             cause = controller.first if traits_of(self._item.task.resolved_action).local_file else ""
         elif isinstance(error, BecomeError):
+            # An earlier task may install sudo, create the user, or write the sudoers file.
             cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
         elif cause := opaque or forecast.changes_kind("user") or controller.task_with_mark(PROVISIONS):
             # The host cannot be used now, but that task may create it or its login user. Later tasks need not try.
@@ -236,8 +252,9 @@ class ItemProbe:
             return None
         sources = [str(call.args["_source"]) for call in self.recorder.calls if "_source" in call.args]
         is_copy = sources and traits_of(self._item.task.resolved_action).name == "copy"
-        built = controller.task_with_mark(OPAQUE) if is_copy else ""
-        cause = built or first_cause(map(controller.writes, sources))
+        # A command on the controller, such as `make`, may build the file that is copied.
+        building_task = controller.task_with_mark(OPAQUE) if is_copy else ""
+        cause = building_task or first_cause(map(controller.writes, sources))
         return Unknown(f"a file on the controller after '{cause}'") if cause else None
 
 
@@ -246,11 +263,11 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
 
     If only the content of a file is unknown, its known part is used. That `Unknown` is then returned, too.
     """
-    writes_text = traits_of(call.task.resolved_action).ahead == "copy"
+    writes_text = traits_of(call.task.resolved_action).ahead == "copy"  # `copy` or `template`
     content = unknown_in(call.args)
     if content is not None:
-        unknown = unknown_in({**call.args, "content": None} if writes_text else call.args)
-        if unknown is not None:
+        required_args = {**call.args, "content": None} if writes_text else call.args
+        if (unknown := unknown_in(required_args)) is not None:
             unknown.refuse()
     else:
         try:
@@ -258,7 +275,7 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
         except UnknownUseError as use:
             if not writes_text:
                 raise
-            content = use.unknown
+            content = use.unknown  # the arguments are known, but the template file uses an unknown variable
     # Leave out the options that are not set, and `mode: preserve`, which needs a source file.
     args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
     text = Content.of((content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))

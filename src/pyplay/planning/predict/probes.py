@@ -6,6 +6,9 @@ holds what the earlier tasks will change, and so tells that failure from one tha
 
 `judge` gives the verdict. If an earlier task may affect it, that task is its *cause*, and the step is *unsettled*. The
 functions after it correct the details of such a step.
+
+A *resource* is a file, package or the like that the probe reports, with its attributes `before` and `after` the task.
+None means that it does not exist then. A query of the forecast returns the name of the responsible task, or "".
 """
 
 from __future__ import annotations
@@ -60,13 +63,14 @@ def judge(
     """
     managed = [resource for resource in resources if resource.change is not Change.READ]
     changes = any(resource.changes for resource in managed)
-    # Each line is one way in which the answer may be out of date by the time the task runs.
-    cause = (
-        _task_that_disturbs(resources, forecast)
-        or (task.label if unsure else "")
-        or ("" if managed else interfering_task(task, args, forecast))
-        or (_task_that_provides(answer.get(LACKS), forecast) if answer.get("failed") else "")
-    )
+    cause = _task_that_disturbs(resources, forecast)
+    if not cause and unsure:
+        cause = task.label
+    if not cause and not managed:  # only its arguments tell what it depends on
+        cause = interfering_task(task, args, forecast)
+    if not cause and answer.get("failed"):
+        cause = _task_that_provides(answer.get(LACKS), forecast)
+
     if read_only or (is_read(task) and not answer.get("skipped")):
         return Judgement(Verdict.READ, cause)
     if answer.get("failed") and not cause:
@@ -86,7 +90,9 @@ def judge(
 
 def _task_that_disturbs(resources: Sequence[Resource], forecast: Forecast) -> str:
     """Return the name of an earlier task that may change one of `resources`, or what they are made from."""
-    return forecast.first and (forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.disturbs, resources)))
+    if not forecast.first:  # no earlier task changes anything
+        return ""
+    return forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.disturbs, resources))
 
 
 def _task_that_provides(lacks: Any, forecast: Forecast) -> str:
@@ -106,12 +112,15 @@ def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId
     """Return a resource that one of `resources` needs but that will not exist, or None if there is none."""
     if forecast.task_with_mark(OPAQUE):  # an earlier task may create anything
         return None
-    own, may_be_created = {resource.id for resource in resources}, cache(partial(_may_be_created, forecast=forecast))
-    for resource in (each for each in resources if each.after is not None):
-        missing = set(resource.missing)
+    managed_by_task = {resource.id for resource in resources}
+    may_be_created = cache(partial(_may_be_created, forecast=forecast))
+    for resource in resources:
+        if resource.after is None:
+            continue
+        missing = set(resource.missing)  # those of its needs that do not exist now
         for needed in resource.needs:
             will_be_absent = not may_be_created(needed) if needed in missing else forecast.removes(needed)
-            if will_be_absent and needed not in own:
+            if will_be_absent and needed not in managed_by_task:
                 return needed
     return None
 
@@ -133,7 +142,9 @@ def without_stale_values(resource: Resource, forecast: Forecast, *, unsure: bool
         return resource
     writes = set(resource.writes)
     sources = replace(resource, reads=tuple(path for path in resource.reads if path not in writes))
-    stale = {*resource.derived, *(resource.moving if unsure or forecast.disturbs(sources) else ())}
+    stale = set(resource.derived)
+    if unsure or forecast.disturbs(sources):
+        stale.update(resource.moving)
     moving = tuple(name for name in resource.moving if name not in stale)
     if not resource.changes:
         return replace(resource, moving=moving)
@@ -157,8 +168,9 @@ def recreated(resources: Iterable[Resource], forecast: Forecast) -> tuple[Resour
             return forecast.removes_path(resource.id.identity)
         return forecast.removes(resource.id) or forecast.removes_lines(resource)
 
-    found = (each for each in resources if each.change in (Change.NONE, Change.UPDATE) and each.after is not None)
-    return tuple(each.id for each in found if not each.endpoint and will_be_gone(each))
+    kept = (each for each in resources if each.change in (Change.NONE, Change.UPDATE) and each.after is not None)
+    on_machine = (each for each in kept if not each.endpoint)  # not in a cloud or a database server
+    return tuple(each.id for each in on_machine if will_be_gone(each))
 
 
 def content_diffs(diff: object) -> tuple[Mapping[str, Any], ...]:
@@ -173,8 +185,9 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
     """Return the name of an earlier task that overwrites a file that contains one of `resources`, such as a line."""
     if not forecast.first:
         return ""
-    files = (each.writes[0] for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
-    return first_cause(map(forecast.rewrites, files))
+    file_parts = (each for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
+    containing_files = (part.writes[0] for part in file_parts)
+    return first_cause(map(forecast.rewrites, containing_files))
 
 
 def will_be_disturbed(resources: Sequence[Resource], expected: Forecast) -> bool:
@@ -187,6 +200,9 @@ def will_be_disturbed(resources: Sequence[Resource], expected: Forecast) -> bool
     def is_disturbed(resource: Resource) -> bool:
         if resource.id.kind != "path":
             return bool(expected.changes(resource))
-        return any(map(expected.writes, set(resource.reads).difference(resource.writes)))
+        source_paths = set(resource.reads).difference(resource.writes)
+        return any(map(expected.writes, source_paths))
 
-    return bool(expected.first) and (any(map(is_disturbed, resources)) or bool(overwriting_task(resources, expected)))
+    if not expected.first:
+        return False
+    return any(map(is_disturbed, resources)) or bool(overwriting_task(resources, expected))
