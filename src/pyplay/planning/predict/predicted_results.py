@@ -3,6 +3,9 @@
 A task that the plan did not really run gives an `Unknown` with some known members. For example, a command's result
 certainly has `rc` and `stdout`, but their values are not known until apply. Facts are gathered from the host as it is
 now. If an earlier task is predicted to change one, such as the host name, later tasks must see it as unknown.
+
+The `Forecast` holds the predicted changes of earlier tasks. Its queries return the name of the responsible task, or "".
+A step is *settled* if none of those changes affects it, and *harmless* if it changes nothing itself.
 """
 
 from __future__ import annotations
@@ -38,6 +41,7 @@ _ALTERED_BY_PATH = {
     "/etc/hosts": ("fqdn", "domain"),
     "/etc/resolv.conf": ("dns",),
 }
+"""By path, the facts that may change when it is written."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -61,7 +65,9 @@ class ResultShape:
         states = {"changed": value if changed is None else changed, "failed": value if self.survives else False}
         if self.detached:
             return value.derived(members={**states, "changed": True, "ansible_job_id": value})
-        keys = traits_of(self.task.resolved_action).result_keys if self._is_command or not self.survives else ()
+        # A module that fails may return only `msg`, while a command still has `rc` and `stdout`.
+        has_usual_keys = self._is_command or not self.survives
+        keys = traits_of(self.task.resolved_action).result_keys if has_usual_keys else ()
         return value.derived(members={**dict.fromkeys(keys, value), **known, **states})
 
     def after(self, step: Step, args: ModuleOptions, answer: ResultView, *, could_run: bool) -> Unknown:
@@ -72,22 +78,37 @@ class ResultShape:
         then really run the task.
         """
         task = self.task
-        is_changed_known = step.settled and (self._is_command or step.harmless or not answer.get("skipped"))
-        row = traits_of(task.resolved_action)
-        is_tempfile = row.name == "tempfile"
-        changed = (self._is_command or is_tempfile or not step.harmless) if is_changed_known else None
-        names = [key for key in ("dest", "path", "name") if step.settled and isinstance(args.get(key), str)]
-        known = {key: answer[key] for key in names if answer.get(key) == args[key]}
-        if step.harmless and not row.name and not traits.is_harmless(task, args):
-            changed = None  # it is declared as read-only, which does not say what it reports
+        action = traits_of(task.resolved_action)
+        is_tempfile = action.name == "tempfile"
         reason = f"the result of '{task.label}'"
-        if step.settled and any(each.endpoint for each in step.resources) and isinstance(answer.get(CERTAIN), str):
-            known |= _only(answer, answer[CERTAIN], Unknown(reason))
+        known: dict[str, Any] = {}
+        if step.settled:
+            for key in ("dest", "path", "name"):
+                if isinstance(args.get(key), str) and answer.get(key) == args[key]:
+                    known[key] = answer[key]
+            # For an object in a cloud or a server, the answer may name a value that the real call will return, too.
+            certain_path = answer.get(CERTAIN)
+            if isinstance(certain_path, str) and any(each.endpoint for each in step.resources):
+                known |= _only(answer, certain_path, Unknown(reason))
         if is_tempfile:
             known["path"] = Unknown(reason, defined=not self.survives, text=traits.TEMPORARY_PATH)
         # Name the task if `check_mode: false` on it would let the plan know this result.
-        decides = could_run and step.harmless and not (row.waits or is_tempfile) and task.check_mode is None
+        decides = could_run and step.harmless and not (action.waits or is_tempfile) and task.check_mode is None
+        changed = self._reports_change(step, args, answer)
         return self.unknown(reason, task.label if decides else "", changed=changed, **known)
+
+    def _reports_change(self, step: Step, args: ModuleOptions, answer: ResultView) -> bool | None:
+        """Return the `changed` of the real result, before `changed_when` is applied, or None if it is unknown."""
+        if not step.settled:
+            return None
+        if self._is_command:
+            return True
+        if not step.harmless:
+            return None if answer.get("skipped") else True  # a module without check mode is skipped
+        builtin_name = traits_of(self.task.resolved_action).name
+        if not builtin_name and not traits.is_harmless(self.task, args):
+            return None  # it is declared as read-only, which does not say what it reports
+        return builtin_name == "tempfile"
 
     @property
     def _is_command(self) -> bool:
@@ -99,13 +120,16 @@ def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
     key, _, rest = path.partition(".")
     if not is_map(answer) or key not in answer:
         return {}
-    return {key: unknown.derived(defined=True, members=_only(answer[key], rest, unknown)) if rest else answer[key]}
+    if not rest:
+        return {key: answer[key]}
+    return {key: unknown.derived(defined=True, members=_only(answer[key], rest, unknown))}
 
 
 def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
     """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
-    altered, outdated = facts_changed_by(forecast, fact_path), facts_changed_by(forecast.expected, fact_path)
-    opaque = forecast.task_with_mark(OPAQUE)
+    altered = facts_changed_by(forecast, fact_path)  # these may change
+    outdated = facts_changed_by(forecast.expected, fact_path)  # these are even expected to
+    opaque = forecast.task_with_mark(OPAQUE)  # a task that may change anything, such as a command
     predicted = dict(facts)
     for name in facts:
         short = name.removeprefix("ansible_")
@@ -118,16 +142,25 @@ def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -
 
 def facts_changed_by(forecast: Forecast, fact_path: str = "") -> dict[str, str]:
     """Return the short names of the facts that describe what a task in `forecast` changes, each with that task."""
-    by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
-    causes = [(forecast.changes_kind(name), kind.facts) for name, kind in KINDS.items() if kind.facts]
-    causes += [(forecast.writes(path), names) for path, names in by_path.items()]
-    return {name: cause for cause, names in causes if cause for name in names}
+    causes: dict[str, str] = {}
+    for kind_name, kind in KINDS.items():
+        if kind.facts and (cause := forecast.changes_kind(kind_name)):
+            causes.update(dict.fromkeys(kind.facts, cause))
+    facts_by_path = dict(_ALTERED_BY_PATH)
+    if fact_path:
+        facts_by_path[fact_path.rstrip("/") + "/"] = ("local",)
+    for path, names in facts_by_path.items():
+        if cause := forecast.writes(path):
+            causes.update(dict.fromkeys(names, cause))
+    return causes
 
 
 def altered_facts(current: object, forecast: Forecast) -> list[str]:
     """Return the names of the facts in `current` that the steps in `forecast` may change."""
-    facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in (current if is_map(current) else ()))
-    return [name for name, value in predicted_facts(facts, forecast).items() if value is not None]
+    if not is_map(current):
+        return []
+    facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in current)
+    return [name for name, value in predicted_facts(facts, forecast).items() if isinstance(value, Unknown)]
 
 
 def fact_names_in(answer: ResultView) -> list[str]:

@@ -6,6 +6,9 @@ listed as "may run". To keep the plan short, an `Unknown` also carries its prese
 Say that a `template` after the command finds its file right. Its present result is `changed: false`. So its handler,
 and a task with `when: result is changed`, are expected not to run. This decides only what a reader is shown (see
 `expectation`); the apply does not rely on it.
+
+The `members` of an `Unknown` are the keys that it is known to have, and `derived()` makes another one with the same
+reason. A present value has a `Doubt`: it is `OUTDATED` if a planned change affects it, and `INVENTED` if it is made up.
 """
 
 from __future__ import annotations
@@ -31,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_run import ItemRun
     from pyplay.templating.templar import Templar
 
+# What a command registers under `--check`, which does not run it.
 _COMMAND_UNDER_CHECK: dict[str, Any] = {
     "changed": False, "failed": False, "skipped": True, "rc": 0,
     "stdout": "", "stdout_lines": [], "stderr": "", "stderr_lines": [],
@@ -42,27 +46,30 @@ def present_result(
 ) -> Any:
     """Return the result that an item registers if the host stays as it is now. It may be partly unknown.
 
-    `predicted` is what is certain about that result, and `runs` whether the item is expected to run.
+    `predicted` is what is certain about that result, and `runs` whether the item is expected to run. `preview` is what
+    the host has answered for it.
     """
     task, unknown = shape.task, predicted.derived()
     if runs is False:
         return outcome.skipped(task.when[0] if task.when else False)
-    if runs is None:
+    if runs is None:  # at most `changed` is known: it is false if running would change nothing either
         is_unchanged = preview.changes is False and not (task.changed_when or preview.only_reads)
         members = dict.fromkeys(("failed", "skipped", "skip_reason"), unknown)
         return predicted.derived(members={**members, "changed": False if is_unchanged else unknown})
 
     answer = preview.answer and outcome.without_internal_keys(preview.answer)
-    if answer and not (preview.changes or preview.is_outdated):
+    if answer and not (preview.changes or preview.is_outdated):  # the real run would answer the same
         result = _after_conditions(answer, shape, templar, unknown)
         # A failure that would stop the host is no basis for anything: an earlier task is probably there to prevent it.
         if result is not None and (result["failed"] is False or shape.survives):
             return result
+
+    # The result stays unknown, but more may be said of `changed` and `failed`. The rest is offered only with a doubt.
     members = dict(predicted.members or shape.unknown(predicted.reason, changed=None).members or {})
     if preview.changes:
         members["changed"] = True
     members = _after_conditions(predicted.derived(members=members), shape, templar, unknown) or members
-    if traits_of(task.resolved_action).ahead == "command":
+    if traits_of(task.resolved_action).ahead == "command":  # `command` or `shell`
         return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Doubt.INVENTED))
     return predicted.derived(members=members, present=Present(answer, Doubt.OUTDATED) if answer else None)
 
@@ -111,7 +118,10 @@ def with_present_values(item: ItemRun, facts: Variables) -> Variables:
 
 
 def _paired(value: Any, present: Any, doubt: Doubt) -> Any:
-    """Return `value`, in which each unknown without a present value has the matching part of `present` as that."""
+    """Walk `value` and `present` side by side, and give each unknown that lacks a present value its counterpart.
+
+    For `{"port": <unknown>}` and `{"port": 80}`, the port stays unknown, but has the present value 80.
+    """
     if isinstance(value, Unknown):
         if value.present is not None or unknown_in(present) is not None:
             return value
@@ -131,5 +141,7 @@ def with_loop_variables(result: Any, item_vars: Variables) -> Any:
     if not isinstance(result, Unknown):
         return {**result, **item_vars}
     members = result.members or dict.fromkeys(("changed", "failed", "skipped", "skip_reason"), result.derived())
-    present = result.present and result.present._replace(value=with_loop_variables(result.present.value, item_vars))
+    present = result.present
+    if present is not None:
+        present = Present(with_loop_variables(present.value, item_vars), present.doubt)
     return result.derived(members={**members, **item_vars}, present=present)

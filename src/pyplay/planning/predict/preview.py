@@ -5,6 +5,10 @@ A `template` with `when: check.rc == 0` is undecided, but its reader still wants
 A *preview* is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
 of earlier tasks, and runs no lookup that may have side effects.
+
+The *present value* of an unknown is what it would be if the host stayed as it is now. Templates see it only inside
+`Assumptions.call`. `forecast.expected` holds the changes that earlier tasks would then make. An answer is *outdated* if
+one of those makes it wrong. An empty `Preview()` means that nothing could be found out.
 """
 
 from __future__ import annotations
@@ -49,6 +53,7 @@ if TYPE_CHECKING:
 # Without these options, a task still changes the same files in the same places.
 _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")
 _WITHOUT_PREVIEW = ("synchronize", "tempfile", "uri")
+# In `grep app /etc/passwd`, the first pattern finds `/etc/passwd`, and the second `grep` and `app`.
 _PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
 _NAME_IN_COMMAND = re.compile(r"(?<![\w/.@+-])\w[\w/.@+-]*")
 _MAX_READ_SECONDS = 30  # a command may wait for something that only the apply will bring about
@@ -82,19 +87,20 @@ class Previewer:
 
     async def preview(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> Preview:
         """Return what the item would do with `args`. `runs` means that it is expected to run."""
-        task, row = self._task, traits_of(self._task.resolved_action)
+        task, action = self._task, traits_of(self._task.resolved_action)
         with tolerating_errors(self._probe):
             must_run = is_marked_read_only(task, templar, self._item.context.settings) or (
                 task.check_mode is None and is_reading_command(task, args)
             )
-            if must_run or traits.is_read(task):
+            if must_run or traits.is_read(task):  # such as a command that only reads, or a `stat`
                 is_needed = traits.is_read(task) or task.register or task.notify
                 answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
             if traits.always_runs(task, args) or _restarts(args):
                 return Preview(changes=True)
-            if runs and row.ahead == "command" and unknown_in(args) is None and self._can_ask():
+            is_command_or_shell = action.ahead == "command"
+            if runs and is_command_or_shell and unknown_in(args) is None and self._can_ask():
                 return await self._check(templar, args)  # it has `creates` or `removes`
             if self._may_check(templar, args, runs=runs):
                 return await self._check(templar, args)
@@ -108,8 +114,9 @@ class Previewer:
 
     async def _read(self, templar: Templar, args: ModuleOptions, *, check_mode: bool) -> Result | None:
         """Run a task that only reads. Return None if it cannot run, or if its answer would be of no use."""
-        task, row = self._task, traits_of(self._task.resolved_action)
-        if task.async_seconds or row.waits or row.shown == "facts" or traits.is_temporary(task, args):
+        task, action = self._task, traits_of(self._task.resolved_action)
+        gathers_facts = action.shown == "facts"
+        if task.async_seconds or action.waits or gathers_facts or traits.is_temporary(task, args):
             return None
         if unknown_in(args) is not None or not self._can_ask() or is_read_outdated(task, args, self._probe.forecast):
             return None
@@ -123,66 +130,76 @@ class Previewer:
 
     def _may_check(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> bool:
         """Whether to probe. A preview sends a secret, asks a server or runs third-party code only if `--check` does."""
-        row = traits_of(self._task.resolved_action)
-        if self._step.harmless or not row.may_manage or row.fence or row.name in _WITHOUT_PREVIEW:
+        action = traits_of(self._task.resolved_action)
+        runs_alone = action.fence  # like `reboot`
+        if self._step.harmless or not action.may_manage or runs_alone or action.name in _WITHOUT_PREVIEW:
             return False
         if not self._can_ask():
             return False
         if runs or not (self._step.private or _reaches_further(self._task, args)):
             return True
+        # `--check` makes up an empty output and `rc: 0` for each command. Would the task run with those?
         as_in_check_mode = Assumptions(Doubt.INVENTED)
         return self._is_reached and as_in_check_mode.call(truth_of, templar, self._task.when, "when") is True
 
     async def _check(self, templar: Templar, args: ModuleOptions) -> Preview:
         """Run the action in check mode. Raises what `tolerating_errors` tolerates."""
-        task, row = self._task, traits_of(self._task.resolved_action)
-        found: list[Resource] = []
+        task, action = self._task, traits_of(self._task.resolved_action)
+        reported: list[Resource] = []
         sources: list[str] = []  # the files on the controller from which the calls take their content
 
         async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
             terms = Terms(is_probe=True, tracks_ids=False)
             finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
-            found.extend(finding.resources)
+            reported.extend(finding.resources)
             sources.append(str(sent.args.get("_source", "")))
             return finding.result
 
         async def render(function: Callable[..., Any], *arguments: Any) -> Any:
             return self._assumptions.call(function, *arguments)
 
-        known = {name: value for name, value in args.items() if name not in _OPTIONAL or unknown_in(value) is None}
+        known_args = {name: value for name, value in args.items() if name not in _OPTIONAL or unknown_in(value) is None}
         diff = not self._step.private and (task.diff is None or read_boolean(task.diff) is True)
-        call = extra_call(self._probe, templar, known, diff=diff)
+        call = extra_call(self._probe, templar, known_args, diff=diff)
         call = replace(call, remote=intercepted(call.remote, probe))
-        answer, unknown = await run_with_known_content(replace(call, render=render) if row.name == "template" else call)
+        if action.name == "template":  # the template file gets present values, too
+            call = replace(call, render=render)
+        answer, unknown_content = await run_with_known_content(call)
         if answer.get("failed") or answer.get("skipped"):
             return Preview()
 
-        resources = tuple(each for each in found if each.change is not Change.READ)
+        resources = tuple(each for each in reported if each.change is not Change.READ)
+        # What a host reports counts against its quota of the controller's memory.
         self._item.context.quota_of(self._item.host).keep(cost_of_keeping(resources))
         diffs = content_diffs(answer.get("diff")) if diff else ()
         changes = bool(answer.get("changed")) or any(each.changes for each in resources)
-        if not (resources or diffs or row.name):  # the module only says `changed`
+        if not (resources or diffs or action.name):  # a third-party module that only says `changed`
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
-        if unknown is not None:
+        if unknown_content is not None:
             creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
-            return Preview(None, creates or None, tuple(map(without_known_content, resources)), diffs)
+            resources = tuple(map(without_known_content, resources))
+            return Preview(changes=True if creates else None, resources=resources, diffs=diffs)
         # An unknown option was left out, and may yet cause a change. `backup` and `validate` cannot.
-        is_partial = bool(args.keys() - known.keys() - {"backup", "validate"})
-        is_outdated = any(map(self._probe.forecast.expected.disturbs, found)) or any(
-            map(self._probe.journal.forecast(CONTROLLER).writes, filter(None, sources))
-        )
-        if not changes and (is_partial or is_outdated):
+        is_partial = bool(args.keys() - known_args.keys() - {"backup", "validate"})
+        if not changes and (is_partial or self._is_outdated(reported, sources)):
             return Preview(resources=resources)
         return Preview(add_standard_keys(answer), changes, resources, diffs)
+
+    def _is_outdated(self, resources: list[Resource], sources: list[str]) -> bool:
+        """Whether earlier tasks are expected to change `resources`, or may write their `sources` on the controller."""
+        if any(map(self._probe.forecast.expected.disturbs, resources)):
+            return True
+        controller = self._probe.journal.forecast(CONTROLLER)
+        return any(controller.writes(source) for source in sources if source)
 
 
 def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> bool:
     """Whether the plan expects a change to something that `task` names or is known to read."""
-    row = traits_of(task.resolved_action)
-    if not row.name:  # what it reads is unknown, so only its arguments can tell
+    action = traits_of(task.resolved_action)
+    if not action.name:  # what a third-party module reads is unknown, so only its arguments can tell
         return any(forecast.expected.writes(f"{path}/") for path in traits.paths_in(args))
-    if row.text == "command":
+    if action.text == "command":
         line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv"))
         if forecast.expected.changes_named(set(_NAME_IN_COMMAND.findall(line))):
             return True
@@ -196,8 +213,9 @@ def may_appear(answer: Result, forecast: Forecast) -> bool:
     A plan does not know which files and users a package creates, or whether it asks for a reboot.
     """
     stat = answer.get("stat")
-    is_missing = (is_map(stat) and not stat.get("exists")) or answer.get("matched") == 0
-    return bool((is_missing or answer.get("rc") or answer.get("failed")) and forecast.expected.changes_kind("package"))
+    is_missing = (is_map(stat) and not stat.get("exists")) or answer.get("matched") == 0  # `stat` or `find`
+    has_failed = answer.get("rc") or answer.get("failed")
+    return bool((is_missing or has_failed) and forecast.expected.changes_kind("package"))
 
 
 def _restarts(args: ModuleOptions) -> bool:
@@ -207,6 +225,7 @@ def _restarts(args: ModuleOptions) -> bool:
 
 def _reaches_further(task: Task, args: ModuleOptions) -> bool:
     """Whether a preview of `task` would run third-party code, or ask a server."""
-    row = traits_of(task.resolved_action)
-    names_url = not (row.exact_check or row.whole_file) and "://" in str(args)
-    return row.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION) or row.moving_source or names_url
+    action = traits_of(task.resolved_action)
+    names_url = not (action.exact_check or action.whole_file) and "://" in str(args)
+    is_third_party = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
+    return is_third_party or action.moving_source or names_url  # a moving source is a URL, a git branch or the like

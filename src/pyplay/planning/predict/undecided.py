@@ -45,8 +45,10 @@ _LEFT_OUT = ("owner", "group", "validate")  # an earlier task may create the acc
 def can_ask_host(step: Step, probe: ItemProbe) -> bool:
     """Whether the machine of `step` is known and reachable, and a call outside the item's own would be meaningful."""
     item = probe.recorder.item
-    is_elsewhere = item.task.delegate_to is not None and not item.outcome.delegate  # the delegate is unknown
-    return not (is_elsewhere or step.lifecycle.get("ignore_changes") or probe.forecast.task_with_mark(ABSENT, SILENT))
+    has_unknown_delegate = item.task.delegate_to is not None and not item.outcome.delegate
+    if has_unknown_delegate or step.lifecycle.get("ignore_changes"):
+        return False
+    return not probe.forecast.task_with_mark(ABSENT, SILENT)  # it does not exist yet, or has not answered before
 
 
 @contextmanager
@@ -55,7 +57,7 @@ def tolerating_errors(probe: ItemProbe) -> Generator[None]:
     try:
         with suppress(ActionFailed, AuthorError, BecomeError, BlockingLookup, RunnerError, TimeoutError):
             yield
-    except HostUnreachable:
+    except HostUnreachable:  # note that, so that later undecided tasks do not try again
         probe.journal.add(probe.machine(), Effect(task=probe.recorder.item.task.label, marks=(SILENT,)))
 
 
@@ -71,10 +73,13 @@ async def with_probes(step: Step, probe: ItemProbe) -> Step:
 async def _probed(step: Step, probe: ItemProbe) -> Step:
     item, claimant = probe.recorder.item, probe.recorder.claimant
     call = extra_call(probe, item.templar(), item.arguments or {}, diff=False)
-    probes = await _observe(call, reads_source=not probe.journal.forecast(CONTROLLER).first)
+    source_may_change = probe.journal.forecast(CONTROLLER).first  # an earlier task writes on the controller
+    probes = await _observe(call, reads_source=not source_may_change)
     if not probes:
         return step
+    # What a host reports counts against its quota of the controller's memory.
     item.context.quota_of(item.host).keep(sum(cost_of_keeping(each.resources) for each in probes))
+    # The *route* is the connection and become options. The apply needs them to look at the same files again.
     claimant.take_route(*await call.remote.route())
     return replace(step, probes=probes, route=claimant.route)
 
@@ -99,8 +104,8 @@ def extra_call(
 def _can_observe(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` only manages files, and `args` say which."""
     is_known = bool(args) and unknown_in({**args, "content": None}) is None
-    row = traits_of(task.resolved_action)
-    return is_known and (row.whole_file or row.edits_file)
+    action = traits_of(task.resolved_action)
+    return is_known and (action.whole_file or action.edits_file)
 
 
 async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
@@ -112,21 +117,22 @@ async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
 
     async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
         remote, name, args, options = sent
-        found = await examine(remote, name, args, Terms(is_probe=True, identify=True), **options)
-        if found.resources and found.machine and not found.result.get("failed"):
-            binding = found.machine["binding"]
-            probes.append(Call(module=name, args=to_stored(args), resources=found.resources, binding=binding))
-        return found.result
+        finding = await examine(remote, name, args, Terms(is_probe=True, identify=True), **options)
+        if finding.resources and finding.machine and not finding.result.get("failed"):
+            binding = finding.machine["binding"]  # identifies the machine that has answered
+            probes.append(Call(module=name, args=to_stored(args), resources=finding.resources, binding=binding))
+        return finding.result
 
     args = {name: value for name, value in call.args.items() if name not in _LEFT_OUT}
     call = replace(call, args=args, remote=intercepted(call.remote, probe))
-    row = traits_of(call.task.resolved_action)
-    has_local_source = row.name == "copy" and "content" not in args and not args.get("remote_src")
+    action = traits_of(call.task.resolved_action)
+    has_local_source = action.name == "copy" and "content" not in args and not args.get("remote_src")
     with suppress(ActionFailed, AuthorError, BecomeError, RunnerError):
-        if row.edits_file or (has_local_source and reads_source):
+        if action.edits_file or (has_local_source and reads_source):
             await action_of(call.task.resolved_action)(call)
         else:
             # Only the file's present state matters, so any content will do.
             place = {name: args[name] for name in ("dest", "follow", "force") if name in args}
-            await put_content(call, place, Content.of(b""), name=str(args.get("src", "")).rpartition("/")[2], source="")
+            basename = str(args.get("src", "")).rpartition("/")[2]  # the file's name if `dest` is a directory
+            await put_content(call, place, Content.of(b""), name=basename, source="")
     return tuple(probes)
