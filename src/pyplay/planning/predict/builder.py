@@ -8,7 +8,7 @@ the same resource, as on a shared delegate, their steps are marked as unsettled:
 from __future__ import annotations
 
 from collections import Counter, defaultdict, deque
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.planning.model.steps import Expectation, HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.playbook.addresses import stable_address
@@ -22,6 +22,14 @@ if TYPE_CHECKING:
 _MAX_VARIANTS = 8  # how many variants of one step are kept for deduplication
 
 
+class _Target(NamedTuple):
+    """Something that the task at `address` touches on the machine at `location`."""
+
+    location: str
+    address: str
+    subject: ResourceId | str
+
+
 class PlanBuilder:
     """Collects steps. Equal steps of several hosts become one object."""
 
@@ -32,6 +40,7 @@ class PlanBuilder:
         self._unreached: tuple[str, ...] = ()
         self._undecided: dict[str, str] = {}
         self._unknown_variables: defaultdict[str, set[str]] = defaultdict(set)
+        # By task address and loop position, the latest distinct steps.
         self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_MAX_VARIANTS))
 
     def add_play(self, address: str, hosts: Iterable[str]) -> None:
@@ -46,19 +55,20 @@ class PlanBuilder:
         If `for_all` is true, the play could not be planned for any host.
         """
         self._undecided[address] = reason
-        for plays in self._plays.values() if for_all else ():
-            if address in plays:
-                plays.remove(address)
+        if for_all:
+            for plays in self._plays.values():
+                if address in plays:
+                    plays.remove(address)
 
     def add(self, host: str, step: Step) -> None:
         """Add the next step of `host`."""
         variants = self._variants[step.address, step.item]
-        shared = next(
-            (variant for variant in variants if variant.arguments == step.arguments and variant == step), None
-        )
-        if shared is None:
-            variants.appendleft(step)
-        self._steps[host].append(shared or step)
+        for variant in variants:
+            if variant.arguments == step.arguments and variant == step:
+                self._steps[host].append(variant)
+                return
+        variants.appendleft(step)
+        self._steps[host].append(step)
 
     def add_unknown_variable(self, address: str, name: str) -> None:
         """Record that the task at `address` sets the variable `name` to a value that is not fully known."""
@@ -74,8 +84,9 @@ class PlanBuilder:
 
     def build(self, locations: Mapping[str, str] | None = None) -> Plan:
         """Return the plan. Hosts that have the same value in `locations` are treated as the same machine."""
-        names = Counter((locations or {}).values())
-        aliases = {name: location for name, location in (locations or {}).items() if names[location] > 1}
+        locations = locations or {}
+        name_counts = Counter(locations.values())
+        aliases = {name: location for name, location in locations.items() if name_counts[location] > 1}
         contested = self._contested_tasks(aliases)
         hosts = {
             host: HostPlan(
@@ -100,30 +111,40 @@ class PlanBuilder:
         """Return (host, scope, address) for the tasks in which several hosts change the same resource.
 
         This happens when hosts share a machine or a delegate. The result then depends on which host gets there first.
-        `locations` holds the names that share their machine with another.
+        `locations` holds the names that share their machine with another. A step's *scope* is its delegate, or "".
         """
-        shared = {step.scope for steps in self._steps.values() for step in steps if step.scope}
-        shared.update(locations)
-        # A key is (location, task address, what the step touches). Its users are (host, scope) pairs.
-        users: defaultdict[tuple[str, str, ResourceId | str], set[tuple[str, str]]] = defaultdict(set)
-        changed: set[tuple[str, str, ResourceId | str]] = set()
-        for host, steps in self._steps.items() if shared else ():
+        shared_machines = set(locations)
+        for steps in self._steps.values():
+            shared_machines.update(step.scope for step in steps if step.scope)
+        if not shared_machines:
+            return set()
+
+        users: defaultdict[_Target, set[tuple[str, str]]] = defaultdict(set)  # (host, scope) pairs
+        changed: set[_Target] = set()
+        for host, steps in self._steps.items():
             for step in steps:
-                if (scope := step.scope or host) not in shared:
+                machine = step.scope or host
+                if machine not in shared_machines:
                     continue
-                targets = [
-                    target for resource in step.resources for target in (resource.id, *resource.reads, *resource.writes)
-                ]
-                for key in ((locations.get(scope, scope), step.address, target) for target in targets or [step.action]):
-                    users[key].add((host, step.scope))
+                for subject in _subjects_of(step):
+                    target = _Target(locations.get(machine, machine), step.address, subject)
+                    users[target].add((host, step.scope))
                     if step.is_work and step.calls:
-                        changed.add(key)
+                        changed.add(target)
+
         contested: set[tuple[str, str, str]] = set()
-        for key in changed:
-            _, address, _ = key
-            if len(users[key]) > 1:
-                contested.update((host, scope, address) for host, scope in users[key])
+        for target in changed:
+            if len(users[target]) > 1:
+                contested.update((host, scope, target.address) for host, scope in users[target])
         return contested
+
+
+def _subjects_of(step: Step) -> list[ResourceId | str]:
+    """Return the resources and paths that `step` touches. If it reports none, its module's name stands for them."""
+    subjects: list[ResourceId | str] = []
+    for resource in step.resources:
+        subjects += (resource.id, *resource.reads, *resource.writes)
+    return subjects or [step.action]
 
 
 def _mark_unsettled(step: Step) -> Step:

@@ -42,6 +42,7 @@ class Effects:
     def add_planned(self, step: Step, args: ModuleOptions) -> None:
         """Add the predicted effects of `step`. If they are not known, add its worst-case effect."""
         managed = [resource for resource in step.resources if resource.change is not Change.READ]
+        # A step is not *settled* if an earlier task may affect it. It may then change even what looks right now.
         changing = tuple(resource for resource in managed if resource.changes or not step.settled)
         # A read may write, too, as when apt refreshes its package lists.
         refreshed = tuple(
@@ -50,10 +51,11 @@ class Effects:
         if refreshed:
             self.journal.add(self.machine, Effect(task=step.name, paths=refreshed))
         if changing:
+            # An *opaque* change, such as installing a package, may alter anything else on the machine.
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
             expected = tuple(each for each in changing if each.changes and not may_keep_content(each))
             self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks, expected=expected))
-            if any(resource.endpoint for resource in changing):
+            if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
             self.add_possible(args)

@@ -40,7 +40,7 @@ class ForecastLog:
     def __init__(self, path: str) -> None:
         self._file = inputs.view().create_on_controller(_JournalFile, path)
         self._lock = ForkSafeLock()  # lookups read forecasts from other threads
-        self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)
+        self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)  # by key: the values that are still pickled
         self._forecasts: defaultdict[bytes, Forecast] = defaultdict(Forecast)
         self._empty_forecast = Forecast()
         self._locations: dict[str, str] = {}
@@ -75,7 +75,7 @@ class ForecastLog:
     def add(self, machine: str, effect: Effect) -> None:
         """Send `effect` to all workers."""
         entry = _entry(self._key(machine), effect)
-        if inputs.view().is_remote:  # to read it back would take a round trip for each host
+        if inputs.view().is_remote:  # on a cluster's worker, to read it back would take a round trip for each host
             with self._lock:
                 self._file.append(entry, is_known=True)
                 self._note(entry)
@@ -95,8 +95,9 @@ class ForecastLog:
         key = self._key(machine)
         with self._lock:
             forecast = self._forecasts[key]
-            for effect in self._take(key) if key in self._unread else ():
-                forecast.add(effect)
+            if key in self._unread:
+                for effect in self._take(key):
+                    forecast.add(effect)
             return forecast
 
     def _key(self, machine: str) -> bytes:
@@ -112,9 +113,10 @@ class ForecastLog:
 
     def _note(self, entry: bytes) -> None:
         """Keep `entry` under its key, still pickled, until `_take` asks for it."""
-        machine, _, effect = entry.partition(b"\n")
-        self._unread[machine].append(effect)
-        self.is_empty &= machine == _LOCATIONS
+        key, _, pickled = entry.partition(b"\n")
+        self._unread[key].append(pickled)
+        if key != _LOCATIONS:
+            self.is_empty = False
 
 
 def _entry(key: bytes, value: object) -> bytes:
@@ -135,6 +137,7 @@ class _JournalFile:
         os.close(self._fd)
 
     def append(self, entry: bytes, *, is_known: bool = False) -> None:
+        """Write `entry`. `is_known` means that the caller has noted it, and needs no copy from `new_entries`."""
         os.write(self._fd, len(entry).to_bytes(_HEADER_SIZE) + entry)
         if is_known:
             self._known.add(os.lseek(self._fd, 0, os.SEEK_CUR))

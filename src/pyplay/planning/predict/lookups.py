@@ -72,9 +72,14 @@ class _PlannedLookup:
     def _writer(self, arguments: Any) -> str:
         """Return the name of an earlier task that may write a file that this lookup reads, or ""."""
         if self._name in _READ_ANY_FILE:
-            return self._controller().first
+            return self._controller().first  # the first task that may change anything there
         if self._name not in _READ_NAMED_FILES:
             return ""
-        forecast, named = self._controller(), str(arguments)
-        writers = (task for path, task in forecast.paths.items() if posixpath.basename(path.rstrip("/")) in named)
-        return forecast.task_with_mark(OPAQUE) or next(writers, "")
+        forecast, arguments_text = self._controller(), str(arguments)
+        if task := forecast.task_with_mark(OPAQUE):  # such as a command, which may write any file
+            return task
+        # A lookup searches several directories for a relative path, so only the file's name is compared.
+        for path, task in forecast.paths.items():
+            if posixpath.basename(path.rstrip("/")) in arguments_text:
+                return task
+        return ""

@@ -6,6 +6,10 @@
   names it, or its `replace_triggered_by` fires. The step then asks for a replacement, and later tasks are told what may
   go with it. The controller chooses the removals afterwards (`remove.replacing`).
 - It may be unknown whether the task creates or updates its resource, and so which actions of `action_trigger` run.
+
+The *probe* is the item's call in check mode, and its `Judgement` the verdict on that call. The `cause` of a judgement
+names what may yet make it wrong, usually an earlier task. The *ledger* is like Terraform's state. It is divided into
+*scopes*: a machine, or an *endpoint* such as a cloud account.
 """
 
 from __future__ import annotations
@@ -36,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.planning.predict.probes import Judgement
     from pyplay.planning.record.examine import Finding
+    from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.source.shapes import Result
     from pyplay.tasks.parts import ItemParts, RunAttempts
 
@@ -86,34 +91,43 @@ class PlannedLifecycle:
     def conclude(self, proceed: Callable[[Judgement], Result], answer: Result, judgement: Judgement) -> Result:
         """Make the item's step with `proceed`, as a replacement if it is one, and return the item's result."""
         managed = [resource for resource in self._recorder.resources if resource.change is not Change.READ]
-        if self._recorder.ledger_view is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
+        ledger_view = self._recorder.ledger_view
+        if ledger_view is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
             return proceed(judgement)
-        records, scope = self._recorder.ledger_view.lifecycle, managed[0].endpoint or self._probe.machine()
-        if self._item.task.resolved_action == DATA:  # its value is in the ledger, so no earlier step affects it
+        scope = managed[0].endpoint or self._probe.machine()
+        is_data = self._item.task.resolved_action == DATA  # like `terraform_data`
+        if is_data:  # its value is in the ledger, so no earlier step affects it
             judgement = replace(judgement, cause="")
-        reasons = {key.id: "it is tainted" for key in records.tainted(scope)}
-        for resource in managed:
-            if Key(scope, *resource.id) in self._recorder.ledger_view.to_replace:
-                reasons[resource.id] = "--replace asks for it"
-        replacement = self._forced_replacement(managed, reasons)
+
+        replacement = self._forced_replacement(managed, _reasons_to_replace(managed, ledger_view, scope))
         if replacement is not None and replacement.sure:
             judgement = replace(judgement, verdict=Verdict.CHANGE)
-        elif replacement is not None:
+        elif replacement is not None:  # only the apply can tell whether `replace_triggered_by` fires
             judgement = replace(judgement, cause=judgement.cause or TRIGGERED_BY)
         self._recorder.replacement = replacement
-        # What goes away: the replaced resources, and those that the task had before it created new ones.
-        removed_ids = set[ResourceId](replacement.resources if replacement else ())
-        if asks_for_replacement(self._item.task) and any(resource.change is Change.CREATE for resource in managed):
-            former = records.claimed(scope, self._item.host, self._item.task.address, self._recorder.claimant.key())
-            removed_ids |= {entry.key.id for entry in former} - {resource.id for resource in managed}
-        concluded = proceed(judgement)
-        if removed_ids and not self._recorder.rules.get(CREATE_FIRST):
-            effect = effect_of_removing(self._item.task.label, removed_ids, records.entries(scope).values())
+        removed_ids = self._superseded(managed, ledger_view, scope)
+        if replacement is not None:
+            removed_ids.update(replacement.resources)
+
+        result = proceed(judgement)
+        if removed_ids and not self._recorder.rules.get(CREATE_FIRST):  # tell later tasks what goes away
+            entries = ledger_view.lifecycle.entries(scope).values()
+            effect = effect_of_removing(self._item.task.label, removed_ids, entries)
             self._probe.journal.add(self._probe.machine(), effect)
-        if self._item.task.resolved_action == DATA and PREDICTED_RESULT_KEY in concluded:
-            members = {**concluded[PREDICTED_RESULT_KEY].members, "output": answer["output"]}
-            return {PREDICTED_RESULT_KEY: concluded[PREDICTED_RESULT_KEY].derived(members=members)}
-        return concluded
+        if is_data and PREDICTED_RESULT_KEY in result:  # its `output` is known although the rest is not
+            predicted = result[PREDICTED_RESULT_KEY]
+            members = {**predicted.members, "output": answer["output"]}
+            return {PREDICTED_RESULT_KEY: predicted.derived(members=members)}
+        return result
+
+    def _superseded(self, managed: Sequence[Resource], ledger_view: LedgerView, scope: str) -> set[ResourceId]:
+        """Return the item's former resources that new ones replace, such as the old file after `dest` has changed."""
+        task = self._item.task
+        creates = any(resource.change is Change.CREATE for resource in managed)
+        if not (creates and asks_for_replacement(task)):
+            return set()
+        former = ledger_view.lifecycle.claimed(scope, self._item.host, task.address, self._recorder.claimant.key())
+        return {entry.key.id for entry in former} - {resource.id for resource in managed}
 
     def _forced_replacement(
         self, resources: Sequence[Resource], reasons: Mapping[ResourceId, str]
@@ -124,10 +138,15 @@ class PlannedLifecycle:
         decides which removals are needed.
         """
         existing = (each for each in resources if each.change in (Change.NONE, Change.UPDATE))
-        names = frozenset(each.id for each in existing if each.after is not None and not each.implied)
-        if not self._rules.is_renewed and (named := names.intersection(reasons)):
-            return Replacement(resources=named, forced=True, notes=tuple(sorted({reasons[name] for name in named})))
-        return replace(self._triggered, resources=names) if self._triggered and names else None
+        # An *implied* resource is only a by-product, such as a parent directory.
+        replaceable = frozenset(each.id for each in existing if each.after is not None and not each.implied)
+        forced = replaceable.intersection(reasons)
+        if forced and not self._rules.is_renewed:  # a trigger that is sure to fire replaces all of them anyway
+            notes = sorted({reasons[resource_id] for resource_id in forced})
+            return Replacement(resources=forced, forced=True, notes=tuple(notes))
+        if self._triggered and replaceable:
+            return replace(self._triggered, resources=replaceable)
+        return None
 
     def is_uncertain(self) -> bool:
         """Whether the real run may not reach the item."""
@@ -139,12 +158,14 @@ class PlannedLifecycle:
             step = self._planned()
             is_known = step is None or step.settled or step.verdict is Verdict.READ
         else:
-            is_known = (self._rules.is_renewed and bool(finding.resources)) or not self._may_differ(finding)
+            is_surely_replaced = self._rules.is_renewed and bool(finding.resources)
+            is_known = is_surely_replaced or not self._may_differ(finding)
         return {} if is_known else self._possible_events()
 
     def _may_differ(self, finding: Finding) -> bool:
         """Whether the real call may do something else than its probe has found."""
         forecast = self._probe.forecast
+        # An earlier task may change anything, as a command may, or it changes these very resources.
         disturbed = forecast.task_with_mark(OPAQUE) or any(map(forecast.disturbs, finding.resources))
         return bool(
             self._triggered
@@ -157,8 +178,20 @@ class PlannedLifecycle:
     def _possible_events(self) -> Mapping[str, Unknown]:
         """Return every event that the task may cause, each mapped to an `Unknown`."""
         state = (self._item.arguments or self._item.task.args).get("state")
-        known = not isinstance(state, Unknown) and not is_template(state)
-        events = ("destroy",) if known and state in ABSENT_STATES else ("create", "update")
-        if not known or not traits_of(self._item.task.resolved_action).name:
+        is_third_party = not traits_of(self._item.task.resolved_action).name
+        if isinstance(state, Unknown) or is_template(state) or is_third_party:
             events = ("create", "update", "destroy")
+        elif state in ABSENT_STATES:
+            events = ("destroy",)
+        else:
+            events = ("create", "update")
         return dict.fromkeys(events, Unknown(f"what '{self._item.task.label}' changes", defined=True))
+
+
+def _reasons_to_replace(managed: Sequence[Resource], ledger_view: LedgerView, scope: str) -> dict[ResourceId, str]:
+    """Return, by resource, why it must be replaced whatever its task's rules say."""
+    reasons = {key.id: "it is tainted" for key in ledger_view.lifecycle.tainted(scope)}
+    for resource in managed:
+        if Key(scope, *resource.id) in ledger_view.to_replace:
+            reasons[resource.id] = "--replace asks for it"
+    return reasons

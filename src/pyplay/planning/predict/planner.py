@@ -5,6 +5,10 @@ notification depends on a command's result. The planner observes the engine, tra
 `uncertainty`), and sends it along with the task.
 
 It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.
+
+A *step* is the prediction for one task or loop item on one host. It is *undecided* if it depends on a value that only
+the apply will know, and *contingent* if it runs only after a failure. Such a step may still be *expected* to run or not
+to run, which is what happens if the host stays as it is now. A host is *guarded* inside a block that has a `rescue`.
 """
 
 from __future__ import annotations
@@ -109,20 +113,25 @@ class Planner(Observer):
         if meta == "flush_handlers":
             iterator.flush((host,))
         elif not uncertainty.contingent and (not meta or meta.startswith("end_")):
-            self._uncertainties.add_rest(None if meta in ("end_play", "end_batch") else host, uncertainty)
+            ends_all_hosts = meta in ("end_play", "end_batch")
+            self._uncertainties.add_rest(None if ends_all_hosts else host, uncertainty)
         verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
         step = _step(task, verdict, uncertainty.reason, harmless=bool(meta))
-        self._builder.add(host, replace(step, expected=Expectation.SKIPPED) if uncertainty.expected is False else step)
+        if uncertainty.expected is False:
+            step = replace(step, expected=Expectation.SKIPPED)
+        self._builder.add(host, step)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Regroup the hosts into `PlanRound`s.
+        """Regroup the hosts into `PlanRound`s. A *round* asks the workers to run one task on some hosts.
 
         Hosts share a round if their uncertainty is the same, and a failure would be rescued on all of them or on none.
         """
         groups: defaultdict[tuple[Uncertainty | None, bool], list[str]] = defaultdict(list)
-        for host in (host for work in rounds for host in work.hosts):
-            state = iterator.state(host)
-            groups[self._uncertainties.at(host, state), state.guarded].append(host)
+        for work in rounds:
+            for host in work.hosts:
+                state = iterator.state(host)
+                uncertainty = self._uncertainties.at(host, state)
+                groups[uncertainty, state.guarded].append(host)
         return [
             PlanRound(task.id, tuple(hosts), rounds[0].position, uncertainty, guarded)
             for (uncertainty, guarded), hosts in groups.items()
@@ -134,18 +143,8 @@ class Planner(Observer):
         self._uncertainties.clear_handler(host, state)
         if self._trace is not None:
             self._trace.add_result(task, result)
-        if result.name and task.name and result.name != task.name:
-            self._titles[host][str.__str__(task.label)] = str.__str__(task.titled(result.name))
-        elif host in self._titles:  # the same name may have been rendered earlier, in another include
-            self._titles[host].pop(task.label, None)
-        for step in steps_of(result):
-            self._builder.add(host, _with_titles(step, self._titles[host]) if host in self._titles else step)
-        for name, value in result.store.get("set_facts", {}).get(host, {}).items():
-            if unknown_in(value) is not None:
-                self._builder.add_unknown_variable(task.address, name)
-        if result.failed and not steps_of(result):
-            reason = "" if result.private else str(result.result.get("msg"))
-            self._builder.add(host, _step(task, Verdict.FAILURE, reason))
+        self._note_title(task, result)
+        self._add_to_plan(task, result)
         # The task may fail in the apply, so the plan must show its `rescue` section, too.
         if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
             iterator.commit(host, self._uncertainties.with_rescues(state))
@@ -154,6 +153,28 @@ class Planner(Observer):
             self._uncertainties.add_include(host, state, replace(uncertainty, expected=_expects_include(result)))
         if uncertainty is not None and traits_of(task.resolved_action).regroups:
             self._unknown_inventory = f"the hosts and groups that '{task.label}' adds"
+
+    def _note_title(self, task: Task, result: TaskResult) -> None:
+        """Remember the task's *title*, its rendered name: "Install nginx" for "Install {{ package }}"."""
+        host = result.host
+        if result.name and task.name and result.name != task.name:
+            # `str.__str__` turns a subclass of `str` into plain text.
+            self._titles[host][str.__str__(task.label)] = str.__str__(task.titled(result.name))
+        elif host in self._titles:  # the same name may have been rendered earlier, in another include
+            self._titles[host].pop(task.label, None)
+
+    def _add_to_plan(self, task: Task, result: TaskResult) -> None:
+        """Add the steps of `result`, and the variables that it sets to unknown values. A failure always gets a step."""
+        host = result.host
+        for step in steps_of(result):
+            self._builder.add(host, _with_titles(step, self._titles[host]) if host in self._titles else step)
+        new_variables = result.store.get("set_facts", {}).get(host, {})
+        for name, value in new_variables.items():
+            if unknown_in(value) is not None:
+                self._builder.add_unknown_variable(task.address, name)
+        if result.failed and not steps_of(result):
+            reason = "" if result.private else str(result.result.get("msg"))
+            self._builder.add(host, _step(task, Verdict.FAILURE, reason))
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record whether `handlers` certainly run."""
@@ -175,8 +196,9 @@ class Planner(Observer):
 def _with_titles(step: Step, titles: Mapping[str, str]) -> Step:
     """Return `step` with the rendered names of its own task, and of the tasks that its reason quotes."""
     reason = step.reason
-    for name, title in titles.items() if "{" in reason else ():
-        reason = reason.replace(f"'{name}'", f"'{title}'")
+    if "{" in reason:
+        for name, title in titles.items():
+            reason = reason.replace(f"'{name}'", f"'{title}'")
     return replace(step, title=titles.get(step.name, ""), reason=reason, follows=titles.get(step.follows, step.follows))
 
 
@@ -186,7 +208,8 @@ def _expects_include(result: TaskResult) -> bool | None:
     if all(each is Expectation.RUNS for each in expectations):
         return True
     # An item that is certain to run has no step.
-    return False if expectations == [Expectation.SKIPPED] * len(result.includes) else None
+    all_are_skipped = expectations == [Expectation.SKIPPED] * len(result.includes)
+    return False if all_are_skipped else None
 
 
 def _may_fail(step: Step) -> bool:
@@ -195,8 +218,11 @@ def _may_fail(step: Step) -> bool:
 
 def _uncertainty_of(result: TaskResult) -> Uncertainty | None:
     """Return why the first undecided or contingent step of `result` may not run, or None if there is no such step."""
-    step = next((step for step in steps_of(result) if step.is_uncertain), None)
-    return step and Uncertainty(step.reason, step.decided_by, step.verdict is Verdict.CONTINGENT, step.condition)
+    for step in steps_of(result):
+        if step.is_uncertain:
+            contingent = step.verdict is Verdict.CONTINGENT
+            return Uncertainty(step.reason, step.decided_by, contingent, step.condition)
+    return None
 
 
 def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) -> Step:
