@@ -4,6 +4,9 @@ The ordinary engine runs them, so includes, loops and handlers behave as they wi
 each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger, the
 plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
 
+The *ledger* is the database of applied resources, like Terraform's state. A *stack* is one playbook's share of it, and
+a *scope* is the machine or server on which a resource lives.
+
 The *document* of a plan is its JSON form, with secrets masked. The text output is generated from the document.
 """
 
@@ -60,7 +63,7 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
     if uses_ledger(project) or asks_for_ledger:
         return _plan_with_ledger(project, console, playbooks)
-    owed = with_those_of_runs(project, {})
+    owed = with_those_of_runs(project, {})  # the handlers that earlier runs have notified, but not run
     return replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
 
 
@@ -80,7 +83,7 @@ def _run_planning(
     builder = PlanBuilder()
     planner = Planner(builder, trace)
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(ForecastLog(file.name)) as journal:
-        code = run_playbooks(
+        exit_code = run_playbooks(
             project,
             console,
             playbooks,
@@ -89,11 +92,11 @@ def _run_planning(
             observer=PendingNotifications(planner, owed),
             observing=tracker.observing if tracker else nullcontext,
         )
-        if code == INTERRUPTED:
+        if exit_code == INTERRUPTED:
             raise KeyboardInterrupt
         for warning in declaration_warnings(project.loader.tasks.values(), project.settings):
             project.warn(warning)
-        if code:
+        if exit_code:  # a failure may have ended the run early
             builder.set_unreached(planner.unreached_hosts([play for _, plays in playbooks for play in plays]))
         return builder.build(journal.locations())
 
@@ -117,7 +120,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
     with closing(open_ledger(project)) as ledger:
         stack, owner = stack_of(project), project_of(project)
         check_stack(project, ledger, stack, owner)
-        settle_intents(project, ledger)
+        settle_intents(project, ledger)  # find out what interrupted runs have left behind
         # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
         serial, checkout = ledger.serial(), git_of(project).checkout()
         tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
@@ -126,8 +129,13 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         if is_new_workspace(ledger):
             note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
             console.write_note(one_line(note) + "\n")
-        owed, trace = with_those_of_runs(project, read_pending(ledger, stack)), Trace(project)
-        plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if ledger.scopes(stack) else None)
+
+        owed = with_those_of_runs(project, read_pending(ledger, stack))
+        trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
+        has_entries = bool(ledger.scopes(stack))
+        plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if has_entries else None)
+
+        # A host name may lead to another machine than it did when its entries were recorded.
         contacted, recorded = tracker.machines, known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
@@ -136,18 +144,24 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         others = OtherStacks(plan, ledger, stack, project.warn)
         others.warn_of_conflicts()
         plan = others.without_their_secrets()
-        identity = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": owner}
+
+        # What the plan rests on. The apply compares it with what it finds.
         basis = Basis(
+            lineage=ledger.lineage(),
+            workspace=ledger.workspace,
+            stack=stack,
+            project=owner,
             versions=versions,
             machines=contacted,
             void=void,
             sources=sources_of(project),
             serial=serial,
             checkout=checkout,
-            **identity,
         )
+        # Stop if a task would remove a resource that `prevent_destroy` protects.
         refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
         plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
-    for warning in unmet_requests(plan, requested) if requested else ():
-        project.warn(warning)
+    if requested:
+        for warning in unmet_requests(plan, requested):
+            project.warn(warning)
     return plan

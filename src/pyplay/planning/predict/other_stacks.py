@@ -1,6 +1,7 @@
 """Check a plan's files against what other playbooks have written to them.
 
-A *stack* is a playbook's share of the ledger.
+The *ledger* records the applied resources, like Terraform's state, and a *stack* is a playbook's share of it. Each
+entry has a *claim* for every task that manages its resource. Its *scope* is the machine that it is on.
 
 A plan sees only its own tasks, so it would miss two things:
 
@@ -37,7 +38,8 @@ def _overwrites(call: Call, resource: Resource) -> bool:
     if kind_of(resource.id.kind).is_part:
         return resource.changes
     before, after = resource.before, resource.after
-    return bool("checksum" in call.args and before and after and before.get("content") != after.get("content"))
+    sends_content = "checksum" in call.args  # as `copy` and `template` do
+    return bool(sends_content and before and after and before.get("content") != after.get("content"))
 
 
 class OtherStacks:
@@ -78,26 +80,30 @@ class OtherStacks:
         return replace(step, diffs=())
 
     def _read_secret_files(self, scope: str) -> Mapping[str, str]:
-        """Return the files that may hold a secret that the plan cannot mask, each with the words for that."""
-        return {
-            entry.key.id.file: (
-                f"a task of {claim.stack} wrote a secret to its file"
-                if all(each.stack == claim.stack for each in entry.claims)
-                else f"its file holds a secret, and a task of {claim.stack} writes to it too"  # whose is not recorded
-            )
-            for entry in self._ledger.entries(scope).values()
-            if SECRET_TEXT in entry.secret
-            for claim in entry.claims
-            if not claim.implied and (claim.stack, claim.address) not in self._planned
-        }
+        """Return the files that may hold a secret that the plan cannot mask, each with the reason to show."""
+        reasons: dict[str, str] = {}
+        for entry in self._ledger.entries(scope).values():
+            if SECRET_TEXT not in entry.secret:
+                continue
+            for claim in entry.claims:
+                if claim.implied or (claim.stack, claim.address) in self._planned:
+                    continue
+                if all(each.stack == claim.stack for each in entry.claims):
+                    reason = f"a task of {claim.stack} wrote a secret to its file"
+                else:  # the ledger does not record whose secret it is
+                    reason = f"its file holds a secret, and a task of {claim.stack} writes to it too"
+                reasons[entry.key.id.file] = reason
+        return reasons
 
     def warn_of_conflicts(self) -> None:
         """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
         for step, entry in self._overwritten():
             contents = contents_by_stack(entry, self._ledger.arguments)
             # If both wrote the same content last time, they probably share a role that has changed since.
-            own = contents.pop(self._stack, None)
-            for stack in (stack for stack, content in contents.items() if content != own):
+            our_content = contents.pop(self._stack, None)
+            for stack, content in contents.items():
+                if content == our_content:
+                    continue
                 what = "a file" if entry.key.kind == "path" else "a part of a file"
                 message = f"'{step.name}' overwrites {what} to which {stack} writes other content"
                 hint = "the two undo each other's changes; let one playbook write it"
@@ -105,12 +111,7 @@ class OtherStacks:
 
     def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
         """Yield the steps that overwrite a resource which another stack claims, each with its entry."""
-        steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
-        for name, host in self._plan.hosts.items():
-            for step in host.steps:
-                for call, each in ((sent, found) for sent in step.calls for found in sent.resources):
-                    if _overwrites(call, each):
-                        steps[key_of(name, step, each)][id(step)] = step
+        steps = self._overwriting_steps()
         entries = self._ledger.find(list(steps)) if steps else {}
         # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
         unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
@@ -119,3 +120,14 @@ class OtherStacks:
         for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):
                 yield from ((step, entry) for step in steps[key].values())
+
+    def _overwriting_steps(self) -> Mapping[Key, dict[int, Step]]:
+        """Return the steps that overwrite each resource. Hosts share equal steps, so `id()` keeps each only once."""
+        steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
+        for name, host in self._plan.hosts.items():
+            for step in host.steps:
+                for call in step.calls:
+                    for resource in call.resources:
+                        if _overwrites(call, resource):
+                            steps[key_of(name, step, resource)][id(step)] = step
+        return steps

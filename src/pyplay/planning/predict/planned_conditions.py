@@ -50,8 +50,10 @@ class PlannedConditions(Conditions):
     def defers(self, templar: Templar, conditions: Sequence[Any], keyword: str, result: Result) -> bool:
         """Whether `changed_when` or `failed_when` is unknown. If so, `result` counts as changed, and as not failed."""
         with suppress(AuthorError):
-            verdict, key = evaluate_conditions(templar, conditions, keyword), keyword.removesuffix("_when")
+            verdict = evaluate_conditions(templar, conditions, keyword)
             if isinstance(verdict, Unknown):
+                key = keyword.removesuffix("_when")  # "changed" or "failed"
+                # Later tasks see the result with this one key unknown. The engine needs a plain boolean.
                 members = {**outcome.without_internal_keys(result), key: verdict}
                 result[PREDICTED_RESULT_KEY] = verdict.derived(members=members)
                 result[key] = key == "changed"

@@ -25,7 +25,7 @@ _READERS = frozenset({
 })  # fmt: skip
 """The programs that have no option with which they write or start another program."""
 _FIND_ACTIONS = ("-delete", "-exec", "-ok", "-fls", "-fprint")
-_NAMES = r"( [^-\s]\S*)*"
+_NAMES = r"( [^-\s]\S*)*"  # any number of arguments that are not options
 _READING_ARGUMENTS = {
     "command": rf" -v{_NAMES}",
     "dpkg": rf" (-[lLsS]|--(list|status|get-selections|print-architecture|print-foreign-architectures)){_NAMES}",
@@ -43,6 +43,7 @@ _OPTIONS = frozenset({"_raw_params", "cmd", "argv", "chdir", "strip_empty_ends"}
 _SHELLS = (None, "/bin/sh", "/bin/bash", "/usr/bin/bash")
 _VOLATILE = re.compile(r"/(dev|proc)/")  # reading there may never end, or give another answer each time
 
+# The shell syntax that is accepted: words without `$` or backticks to expand, separators, and discarded output.
 _QUOTED = r"""'[^']*'|"[^"$`\\]*"|\\[^\n]"""
 _PLAIN = r"[\w@%+=:,./!-]"
 _TOKEN = re.compile(
@@ -54,21 +55,23 @@ _TOKEN = re.compile(
 
 def only_reads(action: str, args: ModuleOptions) -> bool:
     """Whether the built-in `action` certainly changes nothing when it is called with the rendered `args`."""
-    if args.keys() - _OPTIONS - {"executable"} or args.get("executable") not in _SHELLS:
+    other_options = args.keys() - _OPTIONS - {"executable"}
+    if other_options or args.get("executable") not in _SHELLS:
         return False
-    line, argv = args.get("_raw_params") or args.get("cmd"), args.get("argv")
+    line = args.get("_raw_params") or args.get("cmd")
     if action == "shell" and isinstance(line, str):
         commands = _commands_in(line.strip())
-    elif action == "command":
-        try:
-            commands = [shlex.split(line) if isinstance(line, str) else argv if is_list(argv) else []]
-        except ValueError:
-            return False
-        if not all(isinstance(word, str) and "$" not in word for word in commands[0]):  # the module expands variables
-            return False
-    else:
+        return bool(commands) and all(map(_is_reader, commands))
+    if action != "command":
         return False
-    return bool(commands) and all(map(_is_reader, commands))
+    try:
+        words = shlex.split(line) if isinstance(line, str) else args.get("argv")
+    except ValueError:
+        return False
+    if not is_list(words):
+        return False
+    is_literal = all(isinstance(word, str) and "$" not in word for word in words)  # the module expands variables
+    return is_literal and _is_reader(words)
 
 
 def _commands_in(line: str) -> list[list[str]]:

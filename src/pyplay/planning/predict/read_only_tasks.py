@@ -36,14 +36,16 @@ if TYPE_CHECKING:
 def is_declared(task: Task, settings: Settings) -> bool:
     """Whether the setting `read_only_tasks` names `task`."""
     text = settings.read_only_tasks
-    return bool(text) and _can_be_declared(task) and not _declarations(text).keys().isdisjoint(_names_of(task))
+    if not text or not _can_be_declared(task):
+        return False
+    return any(name in _declarations(text) for name in _names_of(task))
 
 
 def is_marked_read_only(task: Task, templar: Templar, settings: Settings) -> bool:
     """Whether the project or the task's own keywords let a plan run `task`. Raises AuthorError."""
     if is_declared(task, settings):
         return not flag(templar, task.check_mode, "check_mode", default=False)
-    if flag(templar, task.check_mode, "check_mode", default=True):
+    if flag(templar, task.check_mode, "check_mode", default=True):  # it lacks `check_mode: false`
         return False
     return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
 
@@ -71,16 +73,18 @@ def declaration_warnings(tasks: Collection[Task], settings: Settings) -> Iterato
     skipped. So it is reported if it resembles a task, or if its role has an undeclared task that looks like a read.
     """
     declarations = _declarations(settings.read_only_tasks or "")
-    named = [(name, task) for task in tasks for name in _names_of(task)] if declarations else []
-    possible = {name: task for name, task in named if _can_be_declared(task)}
-    undeclared = [name for name, task in possible.items() if not is_declared(task, settings)]
+    if not declarations:
+        return
+    named = [(name, task) for task in tasks for name in _names_of(task)]
+    declarable = {name: task for name, task in named if _can_be_declared(task)}
+    undeclared = [name for name, task in declarable.items() if not is_declared(task, settings)]
     for name, line in declarations.items():
-        if name in possible:
+        if name in declarable:
             continue
         if name in dict(named):
             hint = "only a task with a name can be declared, and only a command, uri or a third-party module"
         elif similar := difflib.get_close_matches(name, undeclared, n=1, cutoff=0.8):
-            hint = f"did you mean '{possible[similar[0]].label}'?"
+            hint = f"did you mean '{declarable[similar[0]].label}'?"
         elif reads := _undeclared_reads(line, tasks, settings):
             likeliest = difflib.get_close_matches(line, reads, n=1, cutoff=0)[0]
             hint = f"this plan has no such task; did you mean '{likeliest}'?"
@@ -93,19 +97,24 @@ def declaration_warnings(tasks: Collection[Task], settings: Settings) -> Iterato
 def _undeclared_reads(line: str, tasks: Collection[Task], settings: Settings) -> list[str]:
     """Return the lines that would declare further reads: in the role of `line`, or anywhere if it names no role."""
     role, has_role, _ = line.partition(" : ")
-    return [
-        suggestion
-        for task in tasks
-        if (suggestion := suggested_declaration(task)) and not is_declared(task, settings)
-        if task.check_mode is None and not is_reading_command(task, task.args)  # those run without a declaration
-        if not has_role or (task.role and task.role.name in (role, role.rpartition(".")[2]))
-    ]
+    role_names = role, role.rpartition(".")[2]  # with and without its collection
+    suggestions: list[str] = []
+    for task in tasks:
+        suggestion = suggested_declaration(task)
+        if not suggestion or is_declared(task, settings):
+            continue
+        if task.check_mode is not None or is_reading_command(task, task.args):  # those run without a declaration
+            continue
+        if not has_role or (task.role and task.role.name in role_names):
+            suggestions.append(suggestion)
+    return suggestions
 
 
 def _can_be_declared(task: Task) -> bool:
     """Whether a declaration can be true of `task`. Without a name, it would cover every command of the role."""
-    row = traits_of(task.resolved_action)
-    return bool(task.name) and (row.text == "command" or row.name in ("", "uri"))
+    action = traits_of(task.resolved_action)
+    is_command, is_third_party = action.text == "command", not action.name
+    return bool(task.name) and (is_command or is_third_party or action.name == "uri")
 
 
 def _names_of(task: Task) -> set[str]:
@@ -116,6 +125,7 @@ def _names_of(task: Task) -> set[str]:
 
 @cache
 def _declarations(text: str) -> dict[str, str]:
+    """Return the lines of the setting as written, by their normalized form."""
     return {_normalized(line): line.strip() for line in text.splitlines() if line.strip()}
 
 

@@ -7,6 +7,9 @@ This applies to:
 - the tasks of a `rescue` section,
 - a handler that may not be notified,
 - all tasks after an undecided `meta: end_host`, `end_play` or similar.
+
+An uncertainty's `expected` says whether the task is reached if the host stays as it is now; None means unknown. A
+`HostState` is a host's place in the play, with one *frame* for each block that it is in.
 """
 
 from __future__ import annotations
@@ -47,9 +50,11 @@ class Uncertainties:
             if state.position[: len(innermost)] == innermost:
                 break
             includes.pop()
-        handler = _handler_at(state)
-        others = (handler and self._handlers[host].get(handler), self._rest.get(host), self._rest.get(None))
-        return _combined([*(uncertainty for _, uncertainty in includes), *filter(None, others)])
+        reasons: list[Uncertainty | None] = [uncertainty for _, uncertainty in includes]
+        if (handler := _handler_at(state)) is not None:
+            reasons.append(self._handlers[host].get(handler))
+        reasons += (self._rest.get(host), self._rest.get(None))
+        return _combined([reason for reason in reasons if reason is not None])
 
     def add_rest(self, host: str | None, uncertainty: Uncertainty) -> None:
         """Mark the rest of the play as uncertain for `host`, or for all hosts, after a task that may end it."""
@@ -93,7 +98,7 @@ class Uncertainties:
             rescue = Block(tasks=block.rescue)
             self._rescues.add(rescue)
             extended = self._extended[block] = replace(block, tasks=[*block.tasks, rescue])
-            self._extended[extended] = extended
+            self._extended[extended] = extended  # so that the section is not appended twice
         return replace(frame, block=self._extended[block])
 
 
@@ -111,7 +116,9 @@ def _likelihood(uncertainty: Uncertainty | None) -> int:
     """Rank a notification, from one that needs a failure up to a certain one."""
     if uncertainty is None:
         return 4
-    return 0 if uncertainty.contingent else {False: 1, None: 2, True: 3}[uncertainty.expected]
+    if uncertainty.contingent:
+        return 0
+    return {False: 1, None: 2, True: 3}[uncertainty.expected]
 
 
 def _handler_at(state: HostState) -> Task | None:
