@@ -126,5 +126,5 @@ def _handler_at(state: HostState) -> Task | None:
     if state.phase is not Phase.HANDLERS:
         return None
     frame = state.frames[-1]
-    handler = frame.items[frame.place - 1]
+    handler = frame.items[frame.place - 1]  # the item that the host has entered last
     return handler if isinstance(handler, Task) else None

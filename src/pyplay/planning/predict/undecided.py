@@ -119,7 +119,7 @@ async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
         remote, name, args, options = sent
         finding = await examine(remote, name, args, Terms(is_probe=True, identify=True), **options)
         if finding.resources and finding.machine and not finding.result.get("failed"):
-            binding = finding.machine["binding"]  # identifies the machine that has answered
+            binding = finding.machine["binding"]  # identifies the connection over which it was reported
             probes.append(Call(module=name, args=to_stored(args), resources=finding.resources, binding=binding))
         return finding.result
 
