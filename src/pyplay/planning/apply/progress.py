@@ -98,7 +98,7 @@ class ApplyProgress(PendingNotifications):
         for host, handlers in pending.items():
             added_or_cleared = self._stored.get(host, set[str]()).symmetric_difference(handlers)
             for key in added_or_cleared:
-                if not key.startswith(NOTIFY):
+                if not key.startswith(NOTIFY):  # such a key is only a notified name, whose handlers are not known yet
                     files.log(host, key, is_pending=key in handlers)
             self._stored[host] = set(handlers)
 

@@ -51,10 +51,14 @@ def is_plan_file(path: str) -> bool:
 def check_destination(path: str) -> None:
     """Raise AuthorError if a plan cannot be saved at `path`, or would replace something that is not a plan."""
     target = Path(path)
-    if os.path.lexists(target) and not is_plan_file(path) and not (is_file(path) and not target.stat().st_size):
+    if os.path.lexists(target) and not is_plan_file(path) and not _is_empty_file(path):
         raise plan_file_error(path, "exists and is not a plan file", "remove it, or choose another name")
     if not os.access(target.parent, os.W_OK | os.X_OK):
         raise plan_file_error(path, "cannot be written", "choose a directory that exists and is writable")
+
+
+def _is_empty_file(path: str) -> bool:
+    return is_file(path) and Path(path).stat().st_size == 0
 
 
 def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Mapping[str, bytes]) -> None:
@@ -105,7 +109,8 @@ def read_archive(path: str, key: Key | None, names: Sequence[str]) -> list[bytes
             manifest = _entry(archive, MANIFEST, _MAX_MANIFEST)
             fields = json.loads(manifest)
             file_key = _key_for(path, fields, key)
-            if not hmac.compare_digest(file_key.digest(manifest).encode(), _entry(archive, SIGNATURE, _MAX_MANIFEST)):
+            signature = _entry(archive, SIGNATURE, _MAX_MANIFEST)
+            if not hmac.compare_digest(file_key.digest(manifest).encode(), signature):
                 raise DecryptionError  # noqa: TRY301  # same message for all tampering
             encrypted = _listed_entries(archive, fields["entries"])
         return [_decompress(file_key.decrypt(encrypted[name], name)) for name in names]
@@ -121,6 +126,7 @@ def _key_for(path: str, fields: Any, key: Key | None) -> Key:
         raise plan_file_error(path, "is not a plan file")
     made_by, layout = fields.get("pyplay_version"), fields.get("format_version")
     if layout not in range(1, FORMAT_VERSION + 1):
+        # Anybody may have written these values, so they are escaped and cut short.
         problem = f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, which this release cannot read"
         raise plan_file_error(path, problem, UPGRADE)
     if key is None or fields.get("key") != key.fingerprint:
@@ -140,6 +146,7 @@ def _listed_entries(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dic
 
 
 def _entry(archive: zipfile.ZipFile, name: str, limit: int) -> bytes:
+    """Return an entry. Raises ValueError if it exceeds `limit`, or uses zip compression, which pyplay never does."""
     info = archive.getinfo(name)
     if info.compress_type != zipfile.ZIP_STORED or max(info.file_size, info.compress_size) > limit:
         raise ValueError(name)

@@ -28,9 +28,12 @@ _PATH_OPTIONS = frozenset({"private_key", "connection_password_file", "become_pa
 
 def request_of(saved: Mapping[str, Any], overrides: Mapping[str, Any]) -> RunRequest:
     """Return the request with which to apply a plan that was made with the options `saved`."""
-    dropped = {name: None for group in PASSWORD_OPTIONS if not group.isdisjoint(overrides) for name in group}
-    given = {name: _with_absolute_paths(name, value) for name, value in overrides.items()}
-    return RunRequest.of({**saved, "verbose": 0, **dropped, **given})
+    dropped: dict[str, None] = {}
+    for group in PASSWORD_OPTIONS:
+        if not group.isdisjoint(overrides):
+            dropped |= dict.fromkeys(group)
+    new_options = {name: _with_absolute_paths(name, value) for name, value in overrides.items()}
+    return RunRequest.of({**saved, "verbose": 0, **dropped, **new_options})
 
 
 def _with_absolute_paths(name: str, value: Any) -> Any:
@@ -40,7 +43,7 @@ def _with_absolute_paths(name: str, value: Any) -> Any:
     """
     if value.__class__ in (tuple, list):
         return tuple(_with_absolute_paths(name, item) for item in value)
-    if name == "vault_id":
+    if name == "vault_id":  # `label@source`, or just `source`
         label, at, source = value.partition("@") if "@" in value else ("", "", value)
         return value if source in ("prompt", "prompt_ask_vault_pass") else label + at + absolute(source)
     return absolute(value) if name in _PATH_OPTIONS and value != "-" else value

@@ -42,14 +42,18 @@ def _without_own_secrets(text: str) -> str:
     They can get into a plan through the facts of localhost, which include the environment.
     """
     for name in secret_variables() & os.environ.keys():
-        text = text.replace(encode({name: os.environ[name]})[1:-1], encode({name: MASK})[1:-1])
+        # Without its braces, an encoded mapping is one `"name":"value"` pair, as it appears in a larger mapping.
+        secret_pair = encode({name: os.environ[name]})[1:-1]
+        masked_pair = encode({name: MASK})[1:-1]
+        text = text.replace(secret_pair, masked_pair)
     return text
 
 
 def read_proposal(path: str, key: Key | None) -> Proposal:
     """Return the proposal saved at `path`. Raises AuthorError.
 
-    Its `document` is empty, because an apply does not display the plan.
+    Its `document` is empty, because an apply does not display the plan. By its `fingerprint`, the ledger recognizes a
+    plan that has already been applied.
     """
     (data,) = read_archive(path, key, ("plan",))
     return replace(_decode_entry(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
@@ -57,7 +61,8 @@ def read_proposal(path: str, key: Key | None) -> Proposal:
 
 def read_document(path: str, key: Key | None) -> JsonObject:
     """Return only the document of the proposal saved at `path`. Raises AuthorError."""
-    return _decode_entry(path, read_archive(path, key, ("document",))[0])
+    (data,) = read_archive(path, key, ("document",))
+    return _decode_entry(path, data)
 
 
 def _decode_entry(path: str, data: bytes) -> Any:

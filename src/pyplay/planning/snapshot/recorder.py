@@ -4,7 +4,8 @@
 If a template is edited after the review, the apply still gets the text that was recorded here (see `replay`).
 
 Credentials must not be stored, so they are read under the replay key `LIVE`, and only their names are noted.
-`replay_keys.py` explains that key and `NESTED`.
+The same holds for environment variables that are read under `NESTED`, that is, inside a lookup whose whole answer is
+recorded. A record's key is the kind of read, a space, and its subject, such as a path.
 """
 
 # ruff: noqa: PTH109  # paths stay as users wrote them
@@ -57,8 +58,8 @@ class Recorder(SnapshotView):
     def __init__(self) -> None:
         self.blank = Snapshot(directory=os.getcwd(), began=dt.datetime.now().astimezone(), records={})
         super().__init__(self.blank)
-        self._new_keys: list[str] = []
-        self._size = 0
+        self._new_keys: list[str] = []  # of the records that `take_records` has not yet handed over
+        self._size = 0  # the bytes of all recorded files
 
     def _add(self, key: str, value: Any) -> None:
         self.records.setdefault(key, value)
@@ -69,7 +70,8 @@ class Recorder(SnapshotView):
         if key not in self.records:
             if CURRENT.get() is LIVE:
                 # Note only the name of a credential file. Returning None makes the caller read it from disk.
-                return self._add(f"{CREDENTIAL} {path}", None)
+                self._add(f"{CREDENTIAL} {path}", None)
+                return None
             try:
                 value = self._read(path) if kind == CONTENT else function(path)
                 self._add(key, Status.of(value) if kind == STAT else value)
@@ -101,13 +103,13 @@ class Recorder(SnapshotView):
             self._add(key, encode(value))
 
     def take_records(self) -> Mapping[str, Any] | None:
-        """See `InputView`."""
+        """Return the records made since the last call, so that a worker can send them to the controller."""
         keys = self._new_keys[:]
         del self._new_keys[: len(keys)]  # threads may be adding more
         return {key: self.records[key] for key in keys}
 
     def add_records(self, records: Mapping[str, Any]) -> None:
-        """See `InputView`."""
+        """Add the records of another process. The first record of each read wins."""
         for key, value in records.items():
             if key not in self.records:
                 self._add(key, value)  # a worker passes on what a forked plugin has read
@@ -117,22 +119,38 @@ class Recorder(SnapshotView):
 
         Raises AuthorError if a large file has changed during planning.
         """
+        self._record_large_files()
+        return replace(
+            self.blank,
+            records=self.records,
+            projects=tuple(projects),
+            roles=tuple(roles),
+            secrets=self._recorded_secrets(secrets),
+        )
+
+    def _record_large_files(self) -> None:
+        """Read the files that `_read` has put off. Keep the content of those that fit, and a digest of the others."""
         contents = dict(records_of(self.records, CONTENT))
         room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
         for path, content in contents.items():
-            if isinstance(content, LargeFile) and not paths.exists(path):  # a temporary file of a plugin
-                del self.records[f"{CONTENT} {path}"]
-            elif isinstance(content, LargeFile):
-                fits = content.status.st_size <= min(MAX_FILE, room)
-                self.records[f"{CONTENT} {path}"] = _read_large_file(path, content, whole=fits)
-                room -= content.status.st_size if fits else 0
+            if not isinstance(content, LargeFile):
+                continue
+            key = f"{CONTENT} {path}"
+            if not paths.exists(path):  # a temporary file of a plugin
+                del self.records[key]
+                continue
+            fits = content.status.st_size <= min(MAX_FILE, room)
+            self.records[key] = _read_large_file(path, content, whole=fits)
+            if fits:
+                room -= content.status.st_size
+
+    def _recorded_secrets(self, secrets: Iterable[str]) -> tuple[str, ...]:
+        """Return those of `secrets` that occur in a recorded answer, such as a lookup's result."""
         answers = "\n".join(
             {value for key, value in self.records.items() if isinstance(value, str) and not key.startswith(PASSWORD)}
         )
-        found_secrets = tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
-        return replace(
-            self.blank, records=self.records, projects=tuple(projects), roles=tuple(roles), secrets=found_secrets
-        )
+        # Answers are stored as JSON, so look for a secret as JSON escapes it, without the quotes.
+        return tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
 
 
 def _read_large_file(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:

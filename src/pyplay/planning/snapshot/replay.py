@@ -1,7 +1,8 @@
 """During an apply, answer reads of the controller's files and environment with what the plan recorded.
 
 `Replay` is installed in `source/inputs.py`, through which all these reads go. Files that the apply itself writes are
-the exception, and are read from disk. `replay_keys.py` explains `LIVE` and `NESTED`.
+the exception, and are read from disk. So are credentials, which are read under the replay key `LIVE`. The key `NESTED`
+is in effect inside a lookup that has no recorded answer, which sees the real environment.
 
 So a template that is edited after the review does not reach a host, but a file that one task fetches reaches the next.
 """
@@ -14,7 +15,7 @@ import errno
 import os
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.snapshot import (
@@ -38,6 +39,14 @@ if TYPE_CHECKING:
 _ABSENT = Failure(errno.ENOENT)
 
 
+class _Fingerprint(NamedTuple):
+    """Values that change whenever a path does. All are 0 for a missing path."""
+
+    changed_ns: int = 0
+    inode: int = 0
+    size: int = 0
+
+
 class Replay(SnapshotView):
     """Answers reads from `snapshot`.
 
@@ -52,6 +61,7 @@ class Replay(SnapshotView):
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns, self._started_ns = int(snapshot.began.timestamp() * 1e9), time.time_ns()
         self._writes_here = writes_here
+        # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
         watched = self.records if writes_here else {}
         self._fingerprints = {path: _fingerprint(path) for path in dict(records_of(watched, *OF_PATHS))}
         self._names = {path: _names(path) for path, _ in records_of(watched, LISTING)}
@@ -61,6 +71,7 @@ class Replay(SnapshotView):
                 _check_unchanged(path, content.digest)
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        """Return the plan's record of this `kind` of read for `path`, or None to read from disk."""
         del function
         if path and f"{kind} {path}" not in self.records:
             path = os.path.normpath(path)
@@ -69,13 +80,14 @@ class Replay(SnapshotView):
             return self._unrecorded(kind, path)
         if path not in self._fingerprints or _fingerprint(path) == self._fingerprints[path]:
             return record
-        if not self._writes_here:
+        if not self._writes_here:  # then only large files are watched
             raise _stale_error(path)
         # List what the plan saw, with only the apply's own additions and deletions.
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
-            before, now = self._names[path], _names(path)
-            changed_names = {name for name in now if self._is_changed_by_apply(os.path.join(path, name))}
-            return sorted(set(record) - (before - now) | changed_names)
+            names = _names(path)
+            deleted_names = self._names[path] - names
+            changed_names = {name for name in names if self._is_changed_by_apply(os.path.join(path, name))}
+            return sorted((set(record) - deleted_names) | changed_names)
         return None
 
     def _unrecorded(self, kind: str, path: str) -> Failure | None:
@@ -90,7 +102,7 @@ class Replay(SnapshotView):
         is_source = path.startswith(self._projects) or f"{STAT} {path}" in self.records
         # Each CI job reinstalls collections, so their files are always newer than the plan.
         is_installed = "/ansible_collections/" in path
-        if kind == CONTENT and is_source and not is_installed and _fingerprint(path)[0] > self._planned_ns:
+        if kind == CONTENT and is_source and not is_installed and _fingerprint(path).changed_ns > self._planned_ns:
             raise _stale_error(path)
         return None
 
@@ -101,15 +113,16 @@ class Replay(SnapshotView):
         """
         while True:
             parent, name = os.path.split(path)
-            stat_result, names = self.records.get(f"{STAT} {path}"), self.records.get(f"{LISTING} {parent}")
+            stat_result = self.records.get(f"{STAT} {path}")
+            parent_listing = self.records.get(f"{LISTING} {parent}")
             if stat_result is not None or not name:
                 return path if stat_result == _ABSENT else ""
-            if isinstance(names, list):
-                return "" if name in names else path
+            if isinstance(parent_listing, list):
+                return "" if name in parent_listing else path
             path = parent
 
     def _is_changed_by_apply(self, path: str) -> bool:
-        return self._writes_here and _fingerprint(path)[0] >= self._started_ns
+        return self._writes_here and _fingerprint(path).changed_ns >= self._started_ns
 
     def _variable(self, name: str) -> str | None:
         value = os.environ.get(name)
@@ -119,14 +132,14 @@ class Replay(SnapshotView):
         """Record nothing. A value that the plan did not record is computed afresh, as in a plain run."""
 
 
-def _fingerprint(path: str) -> tuple[int, ...]:
-    """Return values that change whenever `path` does. The first is the time of the last change, in nanoseconds."""
+def _fingerprint(path: str) -> _Fingerprint:
+    """Return the fingerprint of `path`. For a link, it covers both the link and its target."""
     try:
         link = os.lstat(path)
         stat_result = os.stat(path) if os.path.exists(path) else link
     except (OSError, ValueError):
-        return (0,)
-    return max(link.st_ctime_ns, stat_result.st_ctime_ns), stat_result.st_ino, stat_result.st_size
+        return _Fingerprint()
+    return _Fingerprint(max(link.st_ctime_ns, stat_result.st_ctime_ns), stat_result.st_ino, stat_result.st_size)
 
 
 def _names(path: str) -> set[str]:

@@ -51,8 +51,11 @@ class Reserve:
     def add_project(self, directory: str) -> None:
         """Add the sources of a playbook's directory or of a role."""
         names = _listed(directory)
-        first = [name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")]
-        for name in (*first, *(name for name in _FOLDERS if name in names)):
+        files_and_plugins = [
+            name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
+        ]
+        folders = [name for name in _FOLDERS if name in names]
+        for name in (*files_and_plugins, *folders):
             self.add_tree(os.path.join(directory, name))
 
     def add_roles(self, directory: str) -> None:
@@ -66,9 +69,11 @@ class Reserve:
         For a templated name such as `conf/{{ x }}.j2`, add the whole directory that is known (here, `conf/`).
         """
         traits = traits_of(task.resolved_action)
-        places = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path)]
+        places = [task.role.path] if task.role else []
+        places.append(os.path.dirname(task.origin.path))
+        subdirectory = "tasks" if traits.statement else traits.subdir  # a statement is an include, for example
         for name in _file_names(task, args):
-            for path in candidates(places, basedir, "tasks" if traits.statement else traits.subdir, name):
+            for path in candidates(places, basedir, subdirectory, name):
                 self.add_tree(os.path.normpath(path))
 
     def add_tree(self, path: str) -> None:
@@ -77,7 +82,7 @@ class Reserve:
             return
         self._seen.add(path)
         if inputs.is_link(path):
-            inputs.readlink(path)
+            inputs.readlink(path)  # reading through `inputs` records the result
         if inputs.is_file(path):
             self._add_file(path)
             return
@@ -102,10 +107,15 @@ class Reserve:
         """Add the environment variables that the recorded files look up by a literal name."""
         environ = inputs.environ()
         for _, content in records_of(self._records, CONTENT):
-            for match in _ENV_LOOKUP.finditer(content) if isinstance(content, bytes) else ():
-                line = content[content.rfind(b"\n", 0, match.start()) + 1 : match.start()]
-                if match[1].decode() not in self._credentials and not _NAMES_A_PASSWORD.search(line):
-                    environ.get(match[1].decode())  # reading the variable records it
+            if not isinstance(content, bytes):
+                continue
+            for match in _ENV_LOOKUP.finditer(content):
+                name = match[1].decode()
+                line_start = content.rfind(b"\n", 0, match.start()) + 1
+                # Leave out the likes of `ansible_password: "{{ lookup('env', 'PW') }}"`.
+                is_password = _NAMES_A_PASSWORD.search(content[line_start : match.start()])
+                if name not in self._credentials and not is_password:
+                    environ.get(name)  # reading the variable records it
 
 
 def _listed(directory: str) -> list[str]:
@@ -116,17 +126,25 @@ def _listed(directory: str) -> list[str]:
 
 
 def _file_names(task: Task, args: ModuleOptions) -> Iterator[str]:
+    """Yield the controller's files that `args` name. For a templated name, yield its known directory."""
+    if args.get("remote_src"):
+        return
     traits = traits_of(task.resolved_action)
     options = ("_raw_params", "file") if traits.statement else traits.local_file
-    for value in (args.get(option) for option in options if not args.get("remote_src")):
+    for option in options:
+        value = args.get(option)
         if not isinstance(value, str):
             continue
-        name, templated, _ = value.partition("{")
-        if traits.text == "command":
+        is_templated = "{" in value
+        name, _, _ = value.partition("{")
+        if traits.text == "command":  # in `script: run.sh {{ x }}`, the file is the first word, and is not templated
             with suppress(ValueError, IndexError):
-                first = shlex.split(name)[0]
-                name, templated = first, templated and first == name
-        if templated:  # only directories below the playbook's are added whole
-            name = os.path.normpath(os.path.dirname(name))
-        if name and not (templated and name.startswith(("/", "~", "."))):
+                first_word = shlex.split(name)[0]
+                is_templated = is_templated and first_word == name
+                name = first_word
+        if is_templated:
+            directory = os.path.normpath(os.path.dirname(name))
+            if not directory.startswith(("/", "~", ".")):  # only directories below the playbook's are added whole
+                yield directory
+        elif name:
             yield name

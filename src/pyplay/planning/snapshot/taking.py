@@ -39,34 +39,38 @@ _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
 
 def take_snapshot(recorder: Recorder, project: Project, plan: Plan) -> Snapshot:
     """Return the snapshot of what `project` read for `plan`, with the reserve added. Raises AuthorError."""
-    projects = list(dict.fromkeys(play.basedir for play in project.loader.plays.values()))
-    roles = list(dict.fromkeys(role.path for role in project.loader.roles.values()))
+    playbook_dirs = list(dict.fromkeys(play.basedir for play in project.loader.plays.values()))
+    role_dirs = list(dict.fromkeys(role.path for role in project.loader.roles.values()))
     reserve = Reserve(recorder, _password_files(project))
     for directory in project.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
         reserve.add_tree(directory)
-    steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
-    if plan.has_work or steps:
-        _reserve_step_files(reserve, project, steps)
+    # These steps were not run in check mode, or an earlier step may change what they do.
+    uncertain_steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
+    if plan.has_work or uncertain_steps:
+        _reserve_step_files(reserve, project, uncertain_steps)
         for files in project.inventory.vars_files:
             for name in ("group_vars", "host_vars"):
                 reserve.add_tree(os.path.join(files.basedir, name))
-        for directory in (*roles, *projects):
+        for directory in (*role_dirs, *playbook_dirs):
             reserve.add_project(directory)
-        if plan.undecided_plays or any(step.open_ended for step in steps):
-            for directory in (*(os.path.join(top, "roles") for top in projects), *project.settings.roles_path):
+        if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
+            # There are tasks that the plan has not seen, and they may use any role.
+            beside_playbooks = [os.path.join(basedir, "roles") for basedir in playbook_dirs]
+            for directory in (*beside_playbooks, *project.settings.roles_path):
                 reserve.add_roles(directory)
         reserve.add_variables()
-    snapshot = recorder.finish(projects, roles, project.secrets)
+    snapshot = recorder.finish(playbook_dirs, role_dirs, project.secrets)
     # An apply may show these texts before the task that reads their secrets has run.
-    in_texts = (secret for text in _file_texts(plan) for secret in project.secrets.parts_of(text))
-    return replace(snapshot, secrets=tuple(dict.fromkeys((*snapshot.secrets, *in_texts))))
+    secrets_in_texts = (secret for text in _file_texts(plan) for secret in project.secrets.parts_of(text))
+    return replace(snapshot, secrets=tuple(dict.fromkeys((*snapshot.secrets, *secrets_in_texts))))
 
 
 def _file_texts(plan: Plan) -> Iterator[str]:
     """Yield the contents of files, old and new, that the steps of `plan` hold."""
     for step in _distinct_steps(plan):
-        sides = (diff.get(side) for diff in step.diffs for side in ("before", "after"))
-        yield from (text for text in (*sides, (step.arguments or {}).get("content")) if isinstance(text, str))
+        texts = [diff.get(side) for diff in step.diffs for side in ("before", "after")]
+        texts.append((step.arguments or {}).get("content"))
+        yield from (text for text in texts if isinstance(text, str))
 
 
 def _reserve_step_files(reserve: Reserve, project: Project, steps: Iterable[Step]) -> None:
@@ -77,20 +81,26 @@ def _reserve_step_files(reserve: Reserve, project: Project, steps: Iterable[Step
         if task := tasks.get(step.address):
             step_tasks[step.address] = task
             reserve.add_sources(task, step.arguments or {}, project.loader.plays[task.play_id].basedir)
-    for task in step_tasks.values():
+    for task in step_tasks.values():  # the raw arguments may name a directory, as `conf/{{ x }}.j2` does
         reserve.add_sources(task, task.args, project.loader.plays[task.play_id].basedir)
-    for action in {task.resolved_action for task in step_tasks.values() if not traits_of(task.resolved_action).name}:
+    actions = {task.resolved_action for task in step_tasks.values()}
+    for action in actions:
+        if traits_of(action).name:  # it is built in
+            continue
         with contextlib.suppress(AuthorError):
             module = project.search.find(action)
-            plugins, in_collection, _ = module.place.rpartition("/plugins/")
-            for path in (module.place, *module.utils, *([f"{plugins}/plugins/module_utils"] if in_collection else ())):
+            for path in (module.place, *module.utils):
                 reserve.add_tree(path)
+            collection, separator, _ = module.place.rpartition("/plugins/")
+            if separator:
+                reserve.add_tree(f"{collection}/plugins/module_utils")
 
 
 def _password_files(project: Project) -> Iterator[str]:
     """Yield the paths of the password and key files, which must stay out of the reserve."""
     args, settings = project.request, project.settings
-    yield from (name.split("@", 1)[-1] for name in (*(args.vault_id or ()), *settings.vault_identity_list))
+    for vault_id in (*(args.vault_id or ()), *settings.vault_identity_list):
+        yield vault_id.split("@", 1)[-1]  # `label@file`, or just `file`
     yield from args.vault_password_file or ()
     yield from filter(None, (settings.vault_password_file, os.environ.get("PYPLAY_KEY_FILE")))
     for source in (args, settings):
@@ -127,14 +137,13 @@ def _checkout_of(plan: Plan, playbooks: Sequence[str], planned_in: Path, started
     with the same git remote.
     """
     if started_in != planned_in and plan.ledger is not None and playbooks:
-        planned = os.path.normpath(planned_in / playbooks[0])
+        playbook = os.path.normpath(planned_in / playbooks[0])
         for directory in (started_in, *started_in.parents):
-            other = Path(os.path.normpath(directory / os.path.relpath(planned, planned_in)))
+            candidate = Path(os.path.normpath(directory / os.path.relpath(playbook, planned_in)))
             with contextlib.suppress(OSError):
-                has_remote = not plan.ledger.project.startswith("/") and plan.ledger.project in map(
-                    project_name, other.parents
-                )
-                if other.is_file() and (has_remote or other.read_bytes() == inputs.read_bytes(planned)):
+                identity = plan.ledger.project  # a git remote, or else a path
+                has_same_remote = not identity.startswith("/") and identity in map(project_name, candidate.parents)
+                if candidate.is_file() and (has_same_remote or candidate.read_bytes() == inputs.read_bytes(playbook)):
                     return directory
     return planned_in if os.access(planned_in, os.X_OK) else started_in
 
@@ -142,13 +151,19 @@ def _checkout_of(plan: Plan, playbooks: Sequence[str], planned_in: Path, started
 def _check_local_directories(snapshot: Snapshot, plan: Plan) -> None:
     """Raise AuthorError if a playbook directory no longer exists, but the plan has local tasks that would run in it."""
     missing = next((directory for directory in snapshot.projects if not os.path.isdir(directory)), None)
-    if missing and any(
-        (step.scope or name) == CONTROLLER and step.answer is None and traits_of(step.action).contacts_host
-        for name, host in plan.hosts.items()
-        for step in host.steps
-    ):
+    if missing and _runs_local_tasks(plan):
         message = f"the plan runs local tasks in {missing}, which no longer exists; restore it, or make a new plan"
         raise AuthorError.of("plan-source", message)
+
+
+def _runs_local_tasks(plan: Plan) -> bool:
+    """Whether a module runs on the controller, apart from the reads and failures whose `answer` the plan holds."""
+    for name, host in plan.hosts.items():
+        for step in host.steps:
+            machine = step.scope or name
+            if machine == CONTROLLER and step.answer is None and traits_of(step.action).contacts_host:
+                return True
+    return False
 
 
 def _with_source_line(diagnostic: Diagnostic) -> Diagnostic:
@@ -168,4 +183,5 @@ def _may_write_to_controller(step: Step) -> bool:
     if step.is_uncertain:  # then `delegate_to` is uncertain too
         return True
     traits = traits_of(step.action)
-    return step.scope == CONTROLLER or not traits.name or (traits.writes_here and not traits.statement)
+    is_third_party = not traits.name
+    return step.scope == CONTROLLER or is_third_party or (traits.writes_here and not traits.statement)

@@ -1,7 +1,10 @@
 """The base class of `Recorder` and `Replay`, which intercept the controller's reads during a plan and an apply.
 
-A *record* is the stored result of one read. If a read has a record, it is answered from that record. `replay_keys.py`
-explains questions, answers and replay keys.
+A *record* is the stored result of one read. If a read has a record, it is answered from that record.
+
+A *question* is a read of something other than a path or a variable, such as a lookup. If its answer *varies*, as a
+random number does, it is recorded under the current *replay key*, which names the task and host. Two keys are special:
+`LIVE` is in effect while credentials are read, and `NESTED` while another answer is computed (see `replay_keys`).
 
 All that must be the same on both sides is here: the key of each read, and what is never recorded. The subclasses differ
 in what they do when a record is missing. A plan reads and stores the value, and an apply decides whether it may read
@@ -61,11 +64,13 @@ T = TypeVar("T")
 @cache
 def secret_variables() -> frozenset[str]:
     """Return the names of the environment variables that hold pyplay's passwords and keys."""
-    return frozenset({"PYPLAY_KEY", *(name for row in SETTINGS if row.secret for name in (row.own_env, *row.env))})
+    names = (name for row in SETTINGS if row.secret for name in (row.own_env, *row.env))
+    return frozenset({"PYPLAY_KEY", *names})
 
 
 @cache
 def _variables(prefixes: tuple[str, ...]) -> frozenset[str]:
+    """Return the environment variables of the settings whose names start with one of `prefixes`."""
     return frozenset(name for row in SETTINGS if row.name.startswith(prefixes) for name in (row.own_env, *row.env))
 
 
@@ -147,25 +152,25 @@ class SnapshotView(inputs.InputView, ABC):
         return text if not text or text[0] == "/" else os.path.join(self._directory, text)
 
     def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
-        """See `InputView`."""
+        """Return the recorded result of a call such as `os.stat(path)`. The function's name is the record's kind."""
         return self._recall(function.__name__, self._absolute(path), function)
 
     def content(self, path: inputs.StrPath) -> bytes | str:
-        """See `InputView`."""
+        """Return the recorded bytes of a file, or else the path from which the caller must read it."""
         absolute = self._absolute(path)
         record = self._recall(CONTENT, absolute, str)
         return record if isinstance(record, bytes) else absolute
 
     def getcwd(self) -> str:
-        """See `InputView`."""
+        """Return the directory in which the plan was made."""
         return self._directory
 
     def environ(self) -> Mapping[str, str]:
-        """See `InputView`."""
+        """Return the environment, whose variables are recorded or replayed as they are read."""
         return Environment(self._variable)
 
     def answer(self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
-        """See `InputView`. If `ask` raises an exception, nothing is recorded."""
+        """Return the recorded answer to `question`, or else call `ask`. If that raises, nothing is recorded."""
         replay_key = CURRENT.get() or self._replay_key
         if replay_key is LIVE or (varies and replay_key is NESTED):
             return ask()
@@ -174,7 +179,8 @@ class SnapshotView(inputs.InputView, ABC):
         except (UndefinedError, ValueError):  # a plugin's argument with an undefined member, or a cycle
             return ask()
         if key not in self.records:
-            # A rehearsal calls a filter with new arguments, or it could not tell what follows from a changed read.
+            # A *rehearsal* only tries a template out, so it must not run a new lookup. But it does call a filter with
+            # new arguments, or it could not tell what follows from a changed read.
             if varies and isinstance(replay_key, Rehearsal) and question[0] != PLUGIN_CALL:
                 raise UnrecordedQuestion
             with during(NESTED):
@@ -193,22 +199,33 @@ class SnapshotView(inputs.InputView, ABC):
         self._vault = vault
 
     def live(self) -> AbstractContextManager[object]:
-        """See `InputView`."""
+        """Return a context for reading credentials, whose values are not recorded."""
         return during(LIVE)
 
     def circumstances(self) -> Callable[[], AbstractContextManager[object]]:
-        """See `InputView`."""
-        return _live if CURRENT.get() is LIVE else _nested if CURRENT.get() is NESTED else nullcontext
+        """Return a picklable function that restores `LIVE` or `NESTED` elsewhere, if one is in effect now."""
+        replay_key = CURRENT.get()
+        if replay_key is LIVE:
+            return _live
+        if replay_key is NESTED:
+            return _nested
+        return nullcontext
 
     def continuation(self) -> Callable[[Any], AbstractContextManager[object]]:
-        """See `InputView`."""
+        """Return a picklable function with which another process continues under the current replay key."""
         return (CURRENT.get() or self._replay_key).continuation()
 
     def without_files(self) -> inputs.InputView:
-        """See `InputView`."""
+        """Return a copy that has only the answers, and no records of paths or environment variables."""
         self.take_records()  # the copy must not list records that it lacks
-        view, kinds = copy.copy(self), (*OF_PATHS, VARIABLE)
-        view.records = {key: value for key, value in self.records.items() if key.partition(" ")[0] not in kinds}
+        answers: dict[str, Any] = {}
+        dropped_kinds = (*OF_PATHS, VARIABLE)
+        for key, value in self.records.items():
+            kind, _, _subject = key.partition(" ")
+            if kind not in dropped_kinds:
+                answers[key] = value
+        view = copy.copy(self)
+        view.records = answers
         return view
 
 
