@@ -146,9 +146,8 @@ class _PlannedTask(TaskHooks):
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
             run.base = run.base.with_vars(self._failure_vars)
-        if cause := setup.journal.forecast(CONTROLLER).task_with_mark(
-            REGROUPS
-        ):  # an undecided `add_host` or `group_by`
+        # After an undecided `add_host` or `group_by`, the groups are unknown.
+        if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
 

@@ -112,9 +112,8 @@ class ItemProbe:
         really_runs = may_run and background is None and not self.forecast.first
         self.is_read_only_run = always_checks or really_runs
         diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
-        return ActionOptions(
-            check_mode=not really_runs, diff=diff, background=None
-        )  # a job is probed in the foreground
+        # An async job is probed in the foreground.
+        return ActionOptions(check_mode=not really_runs, diff=diff, background=None)
 
     def _is_needed_read(self) -> bool:
         """Whether the item is a command that only reads, and whose result later tasks may use.
