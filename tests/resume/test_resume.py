@@ -109,6 +109,15 @@ def test_the_failing_item_may_be_removed_from_an_include(site):
     assert site.log() == {host: ["in-z", "z", "end", "restart"] for host in "ab"}
 
 
+def test_from_says_that_it_goes_back_to_the_first_item_of_an_include(site):
+    site.write({"name": "fragile", "shell": FRAGILE}, name="inner.yml")
+    (site.root / "bad-ay").touch()
+    site.stop(play(say("one"), {"include_tasks": "inner.yml", "loop": ["x", "y", "z"]}), broken="")
+    shown = site.pyplay("resume", "--from", "fragile", "--check").out
+    assert "a: has reached 'fragile' 2 times; --from goes back to the first" in shown
+    assert "has reached" not in site.pyplay("resume", "--from", "one", "--check").out
+
+
 def test_a_renamed_pending_handler_runs_under_its_new_name(site):
     def plays(named, listening):
         tasks = [say("one", notify=named), say("two", notify="topic"), gate(), {"meta": "flush_handlers"}]

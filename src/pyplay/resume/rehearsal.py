@@ -233,7 +233,9 @@ class Rehearsal(Replay):
         """Compare the tasks after the play in which the run stopped, which is when their fingerprints were made."""
         del failed, unreachable
         play, hosts = self.plays[-1]
-        for host in hosts if not self._has_compared else ():
+        if self._has_compared:
+            return
+        for host in hosts:
             if host not in self.checkpoint.steps and not self.is_held(host):
                 self.risks.add(host, "was not part of the stopped run, and would run from the start")
         if play.address == self.checkpoint.last_play:
@@ -247,7 +249,9 @@ class Rehearsal(Replay):
             return
         self._has_compared = True
         for host, cursor in self.cursors.items():
-            for index, task in cursor.replayed.items() if not self.is_held(host) else ():
+            if self.is_held(host):
+                continue
+            for index, task in cursor.replayed.items():
                 self._compare(host, cursor.steps[index], task, produced, is_open=(host, index) in self._evaluated)
         for host, place, task in self._reached_places:
             if place.loop is not None and place.loop.finished:
@@ -292,6 +296,7 @@ class Rehearsal(Replay):
         self._compare_steps()
         self._check_start()
         self._check_selections()
+        self._note_repeated_start()
         for host, place, task in self._reached_places:
             # Tasks of the same name differ only by position. Another definition here may be the user's fix, or another
             # task that has moved up. It is the fix only if their number is the same, and the old definition has gone.
@@ -300,7 +305,8 @@ class Rehearsal(Replay):
             if self._fingerprints.definition(task) != old and (
                 len(namesakes) != len(before) or namesakes.count(old) >= before.count(old)
             ):
-                self._ambiguous.add(host, f"it is unclear which task of that name is '{place.label}' now")
+                changed = f"the tasks called '{place.label}' have changed"
+                self._ambiguous.add(host, f"{changed}, so it is unclear which task it stopped at")
         if problems := [*self._lost_places().lines(), *self._ambiguous.lines()]:
             hint = f"use --from TASK with a task that these hosts had reached, or {RUN_AGAIN}"
             raise AuthorError(Diagnostic("resume-place", f"cannot resume {line}", help=hint) for line in problems)
@@ -318,6 +324,17 @@ class Rehearsal(Replay):
             self._add_doubts(host, stop.places)
             if stop.has_recovered and not self.cursors[host].is_rewound:
                 self.risks.add(host, f"{stop.description}, and then `rescue` or `always` may have undone earlier tasks")
+
+    def _note_repeated_start(self) -> None:
+        """Say how far `--from` goes back if a host has reached its task more than once, as in a looped include."""
+        for host, cursor in self.cursors.items():
+            if not cursor.is_rewound:
+                continue
+            places = cursor.stop.places if cursor.stop else ()
+            count = sum(step.address == self.start for step in (*cursor.steps, *places))
+            if count > 1:
+                reached = f"has reached '{self._start_name}' {count} times"
+                self.notes.add(host, f"{reached}; --from goes back to the first, and repeats all that followed")
 
     def _add_doubts(self, host: str, places: Iterable[Step]) -> None:
         """Name what was sent to `host` and not answered."""

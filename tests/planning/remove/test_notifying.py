@@ -46,3 +46,11 @@ def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
     (pyplay.root / "broken").unlink()
     assert pyplay(*APPLY).code == 0
     assert (pyplay.root / "log").read_text() == "a b\na\n"
+
+
+@pytest.mark.long
+def test_a_handler_that_its_condition_skips_says_so(pyplay):
+    for sites in ["a", "b"], ["a"]:
+        write(pyplay, sites, [TELL | {"when": "log is not defined"}], ["Tell"])
+        done = pyplay(*APPLY)
+    assert "Skipped the handler Tell on localhost, because of its `when`." in done.out

@@ -157,6 +157,8 @@ class PruneHandlers(Observer):
         if result.failed or result.unreachable:
             detail = "" if result.private else f": {str(result.result.get('msg'))[:MAX_REASON_LENGTH]}"
             self._remover.print_line(f"The handler {name} failed on {result.host}{detail}")
+        elif result.skipped and "false_condition" in result.result:
+            self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:
             self._remover.print_line(f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}.")
 
