@@ -78,7 +78,7 @@ class Forecast:
         self._kinds: dict[str, str] = {}  # by kind of resource: the last task that changes one
         self._changed: dict[tuple[str, ResourceId], _LastChange] = {}  # by endpoint ("" if it has none) and resource
         self._removed: set[str] = set()  # the paths that were removed, even if they have been created again
-        self._removed_lines: set[tuple[str, Any]] = set()  # the file and digest of each part that is removed
+        self._removed_lines: set[tuple[str, str]] = set()  # the file and digest of each part that is removed
         self._written: dict[str, str] = {}  # trees end with a slash
         self._written_below: dict[str, str] = {}  # by directory: the last task that writes something inside it
 
@@ -103,9 +103,9 @@ class Forecast:
                 self._removed.add(resource.id.identity)
             # A *part* is a line or block of a file.
             elif resource.id.kind == "part" and resource.before is not None and resource.after is None:
-                self._removed_lines.add(_lines_of(resource))
+                self._removed_lines.add(_lines_of(resource, resource.before))
             elif resource.id.kind == "part" and resource.after is not None:
-                self._removed_lines.discard((resource.id.file, resource.after.get("content")))
+                self._removed_lines.discard(_lines_of(resource, resource.after))
         written = [path for resource in effect.resources for path in resource.writes]
         for path in (*effect.paths, *written):
             self._written[path] = task
@@ -182,7 +182,7 @@ class Forecast:
 
     def removes_lines(self, part: Resource) -> bool:
         """Whether an earlier task is predicted to remove the lines that `part` has now, under whatever identity."""
-        return part.id.kind == "part" and _lines_of(part) in self._removed_lines
+        return part.id.kind == "part" and _lines_of(part, part.before or {}) in self._removed_lines
 
     def removes_path(self, path: str) -> bool:
         """Whether earlier tasks are predicted to remove `path` or a directory above it, and not to create it again."""
@@ -220,9 +220,9 @@ class Forecast:
         return predicted
 
 
-def _lines_of(part: Resource) -> tuple[str, Any]:
-    """Return the file of `part`, and the digest of its present lines."""
-    return part.id.file, (part.before or {}).get("content")
+def _lines_of(part: Resource, attributes: Mapping[str, Any]) -> tuple[str, str]:
+    """Return the file of `part`, and the digest of its lines in `attributes`."""
+    return part.id.file, str(attributes.get("content"))  # a faulty host may report a list
 
 
 def _directories_above(path: str) -> Iterator[str]:
