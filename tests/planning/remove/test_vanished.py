@@ -346,6 +346,24 @@ def test_what_an_inventory_script_leaves_out_has_vanished(pyplay):
     check(judged(pyplay, "-iinv"), expected | {"inline": "`inline` no longer comes from"})
 
 
+@pytest.mark.long
+def test_an_item_that_a_script_drops_from_a_group_variable_is_pruned(pyplay):
+    def script(**variables):
+        answer = json.dumps({"web": {"hosts": ["a"], "vars": variables}, "_meta": {"hostvars": {}}})
+        pyplay.write({"inv.sh": f"#!/bin/sh\necho '{answer}'"})
+
+    write(pyplay, {"hosts": "a", "tasks": [copy("{{ item }}", loop="{{ sites | default([]) }}")]})
+    script(sites=["shop", "blog"])
+    apply(pyplay, "-iinv.sh")
+    script()
+    check(judged(pyplay, "-iinv.sh"), dict.fromkeys(["shop", "blog"], "no longer comes from the inventory script"))
+    script(sites=["shop"])
+    check(judged(pyplay, "-iinv.sh"), {"blog": NOT_ASKED_FOR})
+    script()
+    pyplay.write({"fallback.ini": "[web]\n[web:vars]\nsites=[]"})
+    check(judged(pyplay, "-ifallback.ini", "-iinv.sh"), dict.fromkeys(["shop", "blog"], "the inventory script"))
+
+
 def test_the_printed_commands_work_in_their_order_and_fail_if_the_resource_stays(pyplay):
     directory = {"file": {"path": "{{ playbook_dir }}/t/d", "state": "directory"}}
     write(pyplay, {"hosts": "a", "tasks": [{"block": [directory, copy("d/file")], "when": "wanted is defined"}]})

@@ -145,7 +145,9 @@ class InputComparison:
         }
         if (now.kind, source) in phrases:
             return phrases[now.kind, source].format(now.name)
-        if now.kind == read_log.VARIABLE and source in self._scripts:
+        # A group's variable is noted twice, with its group and with its file. Only the latter can tell of the script.
+        tells_file = now.kind == read_log.VARIABLE and not now.source.startswith(read_log.OF_GROUP)
+        if tells_file and source in self._scripts:
             return f"`{now.name}` no longer comes from the inventory script {source}"
         return self._lost_file(source, now, commit)
 
