@@ -36,10 +36,11 @@ from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.dispositions import PlannedResources, decide
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
-from pyplay.planning.remove.removal_calls import RemovalCall, _arguments_for
+from pyplay.planning.remove.removal_calls import RemovalCall
 from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements
 from pyplay.planning.remove.task_order import in_reverse
 from pyplay.planning.remove.trace import Trace
+from pyplay.planning.remove.undo_module import arguments_for
 from pyplay.planning.remove.undoing import RunUndo
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.pictures import orphans_of
@@ -145,7 +146,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     document_of(plan, str, str)
     add_orphans(cast("Any", SimpleNamespace(graph=Graph(), orphans=orphans_of(plan)["h"])))
     calls = RemovalCall(ledger, [removal for removal in removals if removal.changes], check=True)._calls()
-    return len(encode(plan)) + len(pickle.dumps(plan)) + sum(len(json.dumps(_arguments_for(i))) for _, i in calls)
+    return len(encode(plan)) + len(pickle.dumps(plan)) + sum(len(json.dumps(arguments_for(i))) for _, i in calls)
 
 
 def replace_tainted(ledger: Ledger, steps: Sequence[Step]) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from pyplay.planning.model.removals import RemovalAnswer, Status
-from pyplay.planning.remove.removal_calls import outcome_of
+from pyplay.planning.remove.undo_module import outcome_of
 from pyplay.remote.module_utils.module import call
 from pyplay.remote.module_utils.undo import take_back
 from pyplay.source.vault import VaultSecret, encrypt
