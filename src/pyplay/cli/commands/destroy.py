@@ -31,7 +31,7 @@ def command(**params: Any) -> int:
 
     The resources are read from the ledger. PLAYBOOK only selects their stack, so the file may have been deleted.
     """
-    from pyplay.planning.remove.reverting import destroy  # noqa: PLC0415  # --help needs none of it
+    from pyplay.planning.remove.destroy_command import destroy  # noqa: PLC0415  # --help needs none of it
 
     return destroy(request_of(params), o.caller(params), auto_approve=params["auto_approve"])
 

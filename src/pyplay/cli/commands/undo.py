@@ -18,6 +18,6 @@ def command(**params: Any) -> int:
 
     RUN is the name that the apply printed, a prefix of it, or `last` for the newest run.
     """
-    from pyplay.planning.remove.reverting import undo  # noqa: PLC0415  # --help needs none of it
+    from pyplay.planning.remove.undo_command import undo  # noqa: PLC0415  # --help needs none of it
 
     return undo(params["run"], o.request(params), o.caller(params), auto_approve=params["auto_approve"])

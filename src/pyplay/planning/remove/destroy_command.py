@@ -1,0 +1,227 @@
+"""The command `pyplay destroy`, which reverts all that a playbook manages according to the ledger.
+
+It locks the hosts, chooses the removals, tries them in check mode, shows them, gets approval, and carries them out.
+
+`plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to go on if
+they differ.
+
+The ledger has a *claim* for each task that manages a resource. A *stack* is the claims of one playbook, and a *scope*
+is the machine or server that has the resource. To *probe* a removal is to try it in check mode.
+"""
+
+from __future__ import annotations
+
+import shlex
+from contextlib import closing, contextmanager
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.ledger.documents import RUN
+from pyplay.ledger.errors import LedgerError, StaleError
+from pyplay.planning.model.basis import stale_reasons
+from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.steps import Basis, Plan
+from pyplay.planning.record.last_wanted import outdated_removals
+from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
+from pyplay.planning.record.pending_handlers import read_pending, write_pending
+from pyplay.planning.record.protection import RULE, check_removals, refuse
+from pyplay.planning.remove.actions import with_actions
+from pyplay.planning.remove.dispositions import PlannedResources, decide, describe
+from pyplay.planning.remove.notifying import naming_handlers
+from pyplay.planning.remove.remover import FAILED, Remover
+from pyplay.planning.remove.reverting import (
+    carry_out,
+    confirm,
+    end_command,
+    lock_scopes,
+    open_command,
+    report_unsettled,
+)
+from pyplay.planning.remove.selection import Selection
+from pyplay.planning.remove.stack_notes import stack_notes
+from pyplay.planning.remove.task_order import edges_of, in_reverse
+from pyplay.planning.remove.unfinished import settle_applies
+from pyplay.report.shown import join_names, printable
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Generator, Iterator, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.run.request import Caller, RunRequest
+
+
+def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
+    """Revert every resource that a stack manages, and return the exit code. Raises AuthorError."""
+    with open_command(request, caller, "destroy", auto_approve=auto_approve) as (project, console, ledger, history):
+        stack, remover = stack_of(project), Remover(project, console, ledger)
+        with _destroying(remover, stack, project_of(project), locks=not request.check) as removals:
+            notes = list(stack_notes(project, ledger, stack, removals))
+            if not ledger.scopes(stack):
+                for line in (_nothing_to_destroy(stack), *notes):
+                    remover.print_line(line)
+                return history.ended(report_unsettled(remover, stack))
+            probed = remover.probe(remover.spare_shared(removals), diff=request.diff)
+            probed = with_actions(naming_handlers(probed))
+            selection = Selection(ledger, stack, request.only)
+            probed = selection.without_heirs(probed)
+            code = confirm(remover, probed, "destroy", notes, ask=not auto_approve)
+            if code is None:
+                code = _carry_out_destroy(remover, probed, stack)
+            code = code or _report_not_reverted(remover, selection.not_reverted(probed))
+            unsettled_code = report_unsettled(remover, stack)
+            return end_command(history, code or unsettled_code)
+
+
+@contextmanager
+def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Generator[list[Removal]]:
+    """Yield the removals that destroy `stack` of the project `owner`, not yet probed. Raises AuthorError.
+
+    With `locks`, their scopes are locked within the block.
+    """
+    project, ledger = remover.project, remover.ledger
+    check_stack(project, ledger, stack, owner)
+    settle_applies(project, ledger, stack, waits=locks)
+    _check_was_applied(project, ledger, stack)
+    selection = Selection(ledger, stack, project.request.only)
+
+    def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `claim` ends. Its `prevent_destroy` stays in force if the resource is `shared` with another stack."""
+        is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
+        return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
+
+    scopes = ledger.scopes(stack)
+    with lock_scopes(remover, scopes, stack, "destroy", takes=locks and bool(scopes)) as covered:
+        removals, errors = list[Removal](), list["Diagnostic"]()
+        task_dependencies = edges_of(project) if scopes else []
+        for entries in map(ledger.entries, covered):
+            claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
+            shared = {key for key, claim in claims if claim.stack != stack and claim.present}
+            ends = partial(is_ending, shared)
+            with_data = project.request.with_data
+            decided = decide(entries.values(), ends, PlannedResources(), remover.rule, with_data=with_data)
+            ordered = in_reverse(decided, task_dependencies) if task_dependencies else decided
+            removals += map(_explain_absent_resource, ordered)
+            errors += check_removals(decided, entries, "destroy")
+        refuse(errors)
+        yield removals
+
+
+def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
+    """Raise LedgerError if the ledger knows nothing of `stack`. A job that destroys the wrong name must not pass."""
+    check_workspace(ledger)
+    if ledger.scopes(stack):
+        return
+    known = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)})
+    if stack in known:  # it has been destroyed already, or manages nothing
+        return
+    # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.
+    joint = next((name for name in known if set(name.split("+")) & set(stack.split("+"))), None)
+    hint = f"it was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, known)
+    hint = " ".join(stack_notes(project, ledger, stack, ())) or hint
+    message = f"the ledger {ledger.database.shown} has no record of the stack {stack}"
+    raise LedgerError.of("empty-ledger", message, help=hint or "check --stack, --workspace and the current directory")
+
+
+def _nothing_to_destroy(stack: str) -> str:
+    return f"Nothing to destroy: the ledger has no resources for the stack {stack}."
+
+
+def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
+    """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
+    code = carry_out(remover, removals, stack, "destroy") if removals else 0
+    if not code and not remover.project.request.only:
+        hosts = {removal.claim.host for removal in removals} & read_pending(remover.ledger, stack).keys()
+        write_pending(remover.ledger, stack, {host: {} for host in hosts})
+    return code
+
+
+def _explain_absent_resource(removal: Removal) -> Removal:
+    """Add an explanation to the removal of a resource that a task deleted. Return any other removal unchanged.
+
+    Such a resource is not restored, so it is shown as forgotten.
+    """
+    entry = removal.entry
+    was_deleted = entry.attributes is None and entry.original is not None
+    if removal.disposition is Disposition.RELEASE and was_deleted:
+        return replace(removal, disposition=Disposition.FORGET, reason="resources that a task removed are not restored")
+    return removal
+
+
+def _report_not_reverted(remover: Remover, names: Sequence[str]) -> int:
+    """Name the resources of `--only` that stay, and return the exit code."""
+    if not names:
+        return 0
+    remover.print_line(f"Not reverted: {join_names(names)}.")
+    if remover.is_limited:
+        remover.print_line("--only reverts nothing on the hosts that --limit leaves out.")
+    return FAILED
+
+
+def plan_destroy(project: Project, console: Console) -> Plan:
+    """Return the plan of what `destroy` would do. No host is changed, and no lock is taken. Raises AuthorError."""
+    with closing(open_ledger(project)) as ledger:
+        project.check_limit()
+        stack, remover = stack_of(project), Remover(project, console, ledger)
+        with _destroying(remover, stack, project_of(project), locks=False) as decided:
+            removals = remover.probe(remover.spare_shared(decided), diff=True)
+        notes = remover.notes() if ledger.scopes(stack) else (_nothing_to_destroy(stack),)
+        notes += tuple(stack_notes(project, ledger, stack, decided))
+        basis = Basis(
+            lineage=ledger.lineage(),
+            workspace=ledger.workspace,
+            stack=stack,
+            versions={},
+            machines={},
+            serial=ledger.serial(),
+            project=project_of(project),
+        )
+    orphans = Orphans(removals=tuple(with_actions(naming_handlers(removals))), prunes=True, notes=notes)
+    return Plan(hosts={}, ledger=basis, orphans=orphans, destroys=True)
+
+
+def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) -> int:
+    """Carry out the removals of `plan`, and return the exit code.
+
+    Raises StaleError, and changes nothing, unless a new plan would have the same removals.
+    """
+    with closing(open_ledger(project)) as ledger:
+        _refuse(stale_reasons(plan, ledger, trusts_unchanged=False))
+        remover = Remover(project, console, ledger)
+        with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
+            current = with_actions(remover.probe(remover.spare_shared(decided)))
+            _refuse(_differences(plan.orphans.removals, current))
+            _refuse(outdated_removals(plan, ledger))
+            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack)
+            return code or report_unsettled(remover, basis.stack)
+
+
+def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:
+    """Yield a reason for each resource whose `current` removal is not the `planned` one."""
+    unmatched = {removal.key: removal for removal in current}
+    for old in planned:
+        new = unmatched.pop(old.key, None)
+        name = f"{describe(old.entry)} on {old.key.scope}"
+        if new is None:
+            yield f"{name} is no longer in the ledger"
+        elif _recorded(new) != _recorded(old):
+            yield f"{name} has been recorded again"
+        elif new.disposition is not old.disposition:
+            yield f"{name} has changed"
+    yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in unmatched.values())
+
+
+def _recorded(removal: Removal) -> tuple[Any, ...]:
+    return removal.entry.version, removal.entry.run
+
+
+def _refuse(reasons: Iterator[str]) -> None:
+    """Raise StaleError with the first of `reasons`, if there is one."""
+    if reason := next(reasons, ""):
+        message = printable(f"the plan is stale, so nothing was destroyed: {reason}")
+        raise StaleError.of("stale-plan", message, help="make a new plan")
