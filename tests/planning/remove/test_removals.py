@@ -14,7 +14,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step
 from pyplay.planning.record.protection import check_removals, check_tasks
 from pyplay.planning.remove.aliases import keep_shared
-from pyplay.planning.remove.dispositions import PlannedResources, decide
+from pyplay.planning.remove.staying import PlannedResources, decide
 
 
 def entry(path: str, stack: str = "s", **lifecycle: Any) -> LedgerEntry:

@@ -32,7 +32,8 @@ from pyplay.startup.fork_safety import cached_property
 if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.planning.record.git import Git
-    from pyplay.planning.remove.open_tasks import LoadedTasks, OpenTasks
+    from pyplay.planning.remove.loaded_tasks import LoadedTasks
+    from pyplay.planning.remove.open_tasks import OpenTasks
     from pyplay.planning.remove.remover import Remover
     from pyplay.planning.remove.trace import Trace
 
@@ -56,7 +57,7 @@ class PlanCoverage:
     @cached_property
     def loaded(self) -> LoadedTasks:
         """The tasks that the plan has loaded."""
-        from pyplay.planning.remove.open_tasks import LoadedTasks  # noqa: PLC0415  # only if there may be orphans
+        from pyplay.planning.remove.loaded_tasks import LoadedTasks  # noqa: PLC0415  # only if there may be orphans
 
         return LoadedTasks(self._remover.project)
 

@@ -27,7 +27,7 @@ from pyplay.planning.record.opening import check_stack, check_workspace, open_le
 from pyplay.planning.record.pending_handlers import read_pending, write_pending
 from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.dispositions import PlannedResources, decide, describe
+from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.notifying import naming_handlers
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.reverting import (
@@ -40,6 +40,7 @@ from pyplay.planning.remove.reverting import (
 )
 from pyplay.planning.remove.selection import Selection
 from pyplay.planning.remove.stack_notes import stack_notes
+from pyplay.planning.remove.staying import PlannedResources, decide
 from pyplay.planning.remove.task_order import edges_of, in_reverse
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.report.shown import join_names, printable

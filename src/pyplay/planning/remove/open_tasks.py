@@ -19,21 +19,16 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.diagnostics.errors import AuthorError
 from pyplay.graph.profiles import names_set_by, sets_any_name
 from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
-from pyplay.planning.record.read_records import project_reads
 from pyplay.planning.remove.doubts import Doubts
 from pyplay.planning.remove.evidence import UNDECIDED
+from pyplay.planning.remove.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
 from pyplay.planning.remove.trace import entered_by
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import SEPARATOR, stable_address
-from pyplay.playbook.compile import compile_handlers, role_handlers
 from pyplay.playbook.model import Play, Task, TaskKind
-from pyplay.playbook.walk import tasks_of
 from pyplay.source.read_log import STATE, Read
 from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
@@ -43,7 +38,6 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.vanished import MissingInputs
     from pyplay.run.project import Project
 
-_INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 _UNFINISHED = {
     Verdict.FAILURE: "it failed, and that was ignored or rescued",
     Verdict.UNDECIDED: UNDECIDED,
@@ -73,50 +67,12 @@ class OpenTask(NamedTuple):
     settled_loop: TaskReads | None = None
 
 
-class Include(NamedTuple):
-    """The stable address of an include, and the address of the file or role that it has loaded."""
-
-    address: str
-    content: str
-
-
-class _IncludedTask(NamedTuple):
-    """A task of an include, or the include itself. `is_unread` marks an include whose tasks cannot be determined."""
-
-    task: Task
-    is_unread: bool = False
-
-
 class _Candidate(NamedTuple):
     """A task that is open on a host unless its `gap` is empty, and whether it has run there."""
 
     task: Task
     gap: str
     has_run: bool = False
-
-
-class LoadedTasks:
-    """The tasks that a plan has loaded. Create it before `OpenTasks` loads more."""
-
-    def __init__(self, project: Project) -> None:
-        loader = project.loader
-        self.tasks = [task for task in loader.tasks.values() if not task.implicit]
-        sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
-        self.handlers = dict.fromkeys(task for blocks in sections for task in tasks_of(blocks))
-        self.addresses = {stable_address(task.address) for task in self.tasks}
-        self.includes = {stable_address(task.address) for task in self.tasks if task.kind in _INCLUDES}
-        self.reads = set(project_reads(project))  # those that have decided which tasks the project has
-        self.roles = list(loader.roles.values())
-
-    def include_of(self, address: str) -> Include | None:
-        """Return the innermost include around `address`."""
-        parts = address.split(SEPARATOR) if self.includes else []
-        for end in range(len(parts) - 1, 0, -1):
-            # `stable_address` drops the loop item of an include only if a separator follows it.
-            include = stable_address(SEPARATOR.join(parts[:end]) + SEPARATOR).removesuffix(SEPARATOR)
-            if include in self.includes:
-                return Include(include, SEPARATOR.join(parts[: end + 1]))
-        return None
 
 
 class OpenTasks:
@@ -144,7 +100,7 @@ class OpenTasks:
         self._recorded_conditions = missing_inputs.conditions
         self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
         doubts.all_variables = doubts.all_variables or self.missing_tasks
-        self._included: dict[Task, list[_IncludedTask]] = {}
+        self._includes = IncludeReader(project)
         self._by_host: dict[str, list[OpenTask]] = {}
         self._stand_ins: dict[_Candidate, list[OpenTask]] = {}
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
@@ -191,7 +147,7 @@ class OpenTasks:
 
     def _may_regroup_elsewhere(self, task: Task) -> bool:
         """Whether `task` could have changed the groups on a host that `--limit` leaves out."""
-        return traits_of(task.resolved_action).regroups or (task.kind in _INCLUDES and task not in self._evaluated)
+        return traits_of(task.resolved_action).regroups or (task.kind in INCLUDES and task not in self._evaluated)
 
     def _add(self, evaluation: Evaluation) -> None:
         """Find the gap of `evaluation`, and pass it on to the variables and groups that the task sets or would set."""
@@ -204,7 +160,7 @@ class OpenTasks:
         if not gap:
             self._name_gaps[evaluation] = doubt_about(evaluation.reads.item_names)
             # An include that runs only by accident loses no task, but may override variables with fallbacks.
-            if task.kind in _INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
+            if task.kind in INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
                 inside = (other for other in self._loaded.tasks if other.address.startswith(task.address))
                 self._pass_on(inside, doubt, may_load=False)
             return
@@ -214,8 +170,8 @@ class OpenTasks:
             affected = [
                 other for other in self._loaded.tasks if other.play_id == play.id and other not in self._earlier
             ]
-        elif task.kind in _INCLUDES:
-            affected = [included.task for included in self._with_included(task)]
+        elif task.kind in INCLUDES:
+            affected = [included.task for included in self._includes.with_included(task)]
             doubts.add_results(affected)
             self._doubt_included_variables(task, gap)
         self._pass_on(affected, gap, may_load=evaluation.unfinished is not Verdict.CONTINGENT)
@@ -223,7 +179,7 @@ class OpenTasks:
     def _doubt_included_variables(self, include: Task, gap: str) -> None:
         """Doubt the variables that the open `include` brings: those of public roles, or all if it cannot be read."""
         doubts = self._doubts
-        itself, *inside = self._with_included(include)
+        itself, *inside = self._includes.with_included(include)
         if include.args.get("public"):
             roles = {task.role.path: task.role for task, _ in inside if task.role}
             for role in roles.values():
@@ -276,7 +232,7 @@ class OpenTasks:
             task, gap, has_run = candidate
             if not gap:
                 continue
-            if has_run and task.loop is None and task.kind in _INCLUDES:
+            if has_run and task.loop is None and task.kind in INCLUDES:
                 yield OpenTask(_stand_in(task), gap, is_unread=True, is_settled_inside=True)
                 continue
             if candidate not in self._stand_ins:
@@ -287,7 +243,7 @@ class OpenTasks:
         if task in self._loaded.handlers:
             yield OpenTask(replace(_stand_in(task), handler=True), gap)
             return
-        for inner, is_unread in self._with_included(task):
+        for inner, is_unread in self._includes.with_included(task):
             skipped_include = "" if inner is task or has_run else task.address
             yield OpenTask(_stand_in(inner), gap, is_unread, skipped_include=skipped_include)
 
@@ -324,36 +280,6 @@ class OpenTasks:
         is_switched_off = all(evaluation.is_skipped and not self._gaps[evaluation] for evaluation in evaluations)
         return self._limit or ("" if is_switched_off else "it has `run_once`, and was evaluated on another host")
 
-    def _with_included(self, task: Task, outer: tuple[str, ...] = ()) -> list[_IncludedTask]:
-        """Return `task`, followed by the tasks that it includes at any depth.
-
-        The ledger may have recorded those tasks under other addresses. `outer` stops an include that includes itself.
-        """
-        if task.kind not in _INCLUDES or task.origin.shown in outer:
-            return [_IncludedTask(task)]
-        if task not in self._included:
-            tasks = self._load(task)
-            included = [_IncludedTask(task, is_unread=tasks is None)]
-            for inner in tasks or ():
-                included += self._with_included(inner, (*outer, task.origin.shown))
-            self._included[task] = included
-        return self._included[task]
-
-    def _load(self, include: Task) -> list[Task] | None:
-        """Return the tasks that `include` would load, or None if its name is a template or it cannot be loaded."""
-        args = include.args
-        name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
-        options = {"tasks_from": args["tasks_from"]} if "tasks_from" in args else {}
-        if not isinstance(name, str) or any(map(is_template, (name, *options.values()))):
-            return None
-        try:
-            if include.kind is TaskKind.INCLUDE_ROLE:
-                _role, blocks = self._loader.load_role(name, include, **options)
-                return tasks_of(blocks)
-            return tasks_of(self._loader.load_tasks(name, include))
-        except AuthorError:
-            return None
-
 
 def _doubt_about_imports(loaded: LoadedTasks) -> str:
     """Return a phrase if an import has read something that is not known to be configuration, and otherwise ""."""
@@ -364,7 +290,7 @@ def _doubt_about_imports(loaded: LoadedTasks) -> str:
 def _loads_any_name(task: Task) -> bool:
     """Whether `task` sets variables whose names cannot be told from its text, as `include_vars` does."""
     is_loader = traits_of(task.resolved_action).layer in ("set_facts", "include_vars")
-    return is_loader and task.kind not in _INCLUDES and sets_any_name(task)
+    return is_loader and task.kind not in INCLUDES and sets_any_name(task)
 
 
 def _role_use(task: Task) -> Any:

@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
-from pyplay.planning.remove.dispositions import PlannedResources
 from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.possible_owners import PossibleOwners
+from pyplay.planning.remove.staying import PlannedResources
 from pyplay.planning.remove.uses import Uses
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import stable_address
@@ -121,7 +121,7 @@ class ScopeView:
         """Decide whether `claim` has ended. Return None if the plan renews it, or is not about it.
 
         A claim on a resource that only came along with others, such as a package's dependency, is reported as ended.
-        `dispositions.py` then keeps the resource if one of the others stays. If only a sample of those is known, the
+        `staying.py` then keeps the resource if one of the others stays. If only a sample of those is known, the
         claim lasts as long as its task, because hosts report such a resource only once.
         """
         coverage, name = self._coverage, entry.key.id

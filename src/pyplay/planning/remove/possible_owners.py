@@ -20,8 +20,8 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.planning.remove.dispositions import FUTURE_RUN
 from pyplay.planning.remove.evidence import UNDECIDED
+from pyplay.planning.remove.staying import FUTURE_RUN
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.startup.fork_safety import cached_property

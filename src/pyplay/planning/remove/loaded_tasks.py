@@ -1,0 +1,101 @@
+"""List a project's tasks for a prune: those that the plan has loaded, and those behind the includes that it skipped.
+
+A skipped `include_tasks: web.yml` loads nothing, but the tasks of `web.yml` may still want their resources. So the file
+is read here, without running it. That is impossible if its name is a template.
+
+An *address* names a task across runs, as in `site.yml > Web > Sites`. The *stable* address leaves out the loop items of
+includes.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.record.read_records import project_reads
+from pyplay.playbook.addresses import SEPARATOR, stable_address
+from pyplay.playbook.compile import compile_handlers, role_handlers
+from pyplay.playbook.model import Task, TaskKind
+from pyplay.playbook.walk import tasks_of
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from pyplay.run.project import Project
+
+INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
+
+
+class Include(NamedTuple):
+    """The stable address of an include, and the address of the file or role that it has loaded."""
+
+    address: str
+    content: str
+
+
+class IncludedTask(NamedTuple):
+    """A task of an include, or the include itself. `is_unread` marks an include whose tasks cannot be determined."""
+
+    task: Task
+    is_unread: bool = False
+
+
+class LoadedTasks:
+    """The tasks that a plan has loaded. Create it before an `IncludeReader` loads more."""
+
+    def __init__(self, project: Project) -> None:
+        loader = project.loader
+        self.tasks = [task for task in loader.tasks.values() if not task.implicit]
+        sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
+        self.handlers = dict.fromkeys(task for blocks in sections for task in tasks_of(blocks))
+        self.addresses = {stable_address(task.address) for task in self.tasks}
+        self.includes = {stable_address(task.address) for task in self.tasks if task.kind in INCLUDES}
+        self.reads = set(project_reads(project))  # those that have decided which tasks the project has
+        self.roles = list(loader.roles.values())
+
+    def include_of(self, address: str) -> Include | None:
+        """Return the innermost include around `address`."""
+        parts = address.split(SEPARATOR) if self.includes else []
+        for end in range(len(parts) - 1, 0, -1):
+            # `stable_address` drops the loop item of an include only if a separator follows it.
+            include = stable_address(SEPARATOR.join(parts[:end]) + SEPARATOR).removesuffix(SEPARATOR)
+            if include in self.includes:
+                return Include(include, SEPARATOR.join(parts[: end + 1]))
+        return None
+
+
+class IncludeReader:
+    """Loads the tasks of includes without running them."""
+
+    def __init__(self, project: Project) -> None:
+        self._loader = project.loader
+        self._included: dict[Task, list[IncludedTask]] = {}
+
+    def with_included(self, task: Task, outer: tuple[str, ...] = ()) -> list[IncludedTask]:
+        """Return `task`, followed by the tasks that it includes at any depth.
+
+        The ledger may have recorded those tasks under other addresses. `outer` stops an include that includes itself.
+        """
+        if task.kind not in INCLUDES or task.origin.shown in outer:
+            return [IncludedTask(task)]
+        if task not in self._included:
+            tasks = self._load(task)
+            included = [IncludedTask(task, is_unread=tasks is None)]
+            for inner in tasks or ():
+                included += self.with_included(inner, (*outer, task.origin.shown))
+            self._included[task] = included
+        return self._included[task]
+
+    def _load(self, include: Task) -> list[Task] | None:
+        """Return the tasks that `include` would load, or None if its name is a template or it cannot be loaded."""
+        args = include.args
+        name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
+        options = {"tasks_from": args["tasks_from"]} if "tasks_from" in args else {}
+        if not isinstance(name, str) or any(map(is_template, (name, *options.values()))):
+            return None
+        try:
+            if include.kind is TaskKind.INCLUDE_ROLE:
+                _role, blocks = self._loader.load_role(name, include, **options)
+                return tasks_of(blocks)
+            return tasks_of(self._loader.load_tasks(name, include))
+        except AuthorError:
+            return None
