@@ -36,7 +36,8 @@ from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall
-from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements
+from pyplay.planning.remove.replacements.choosing import choose_replacements
+from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.staying import PlannedResources, decide
 from pyplay.planning.remove.task_order import in_reverse
 from pyplay.planning.remove.trace import Trace

@@ -26,7 +26,9 @@ from pyplay.planning.record.recording import contacts_host
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.remover import Remover, by_scope
-from pyplay.planning.remove.replacements.choosing import ReplacementInputs, choose_replacements, downgrade_to_reapply
+from pyplay.planning.remove.replacements.choosing import choose_replacements
+from pyplay.planning.remove.replacements.forced import downgrade_to_reapply
+from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.replacements.spreading import spread
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.playbook.lifecycle.rules import asks_for_replacement

@@ -1,0 +1,134 @@
+"""Choose what is removed when a resource is recreated under the same name, as with `--replace`.
+
+Removing a directory takes the files in it, too: they are its *extent*. So that is allowed only if later steps create
+all of them again. Otherwise the step is just applied again, with a note that says why.
+
+A *step* is the plan's entry for one task or loop item. The ledger has a *claim* for each step that manages a resource,
+and that step is its *claimant*. An *orphan* has no claims left. An *implied* resource came without being named.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
+from pyplay.planning.model.reports import claimant_of, key_of
+from pyplay.planning.remove.dispositions import describe, other_claims, own_disposition
+from pyplay.planning.remove.order import in_order
+from pyplay.planning.remove.replacements.extent import extent_of
+from pyplay.source.prefixes import short_name
+from pyplay.startup.dataclass import replace
+from pyplay.startup.fork_safety import cached_property
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping, Sequence
+
+    from pyplay.planning.model.steps import Step
+    from pyplay.planning.remove.replacements.inputs import ReplacementInputs
+
+
+def downgrade_to_reapply(replacement: Replacement, why: str) -> Replacement:
+    """Downgrade a forced replacement, so that the step is applied again without removing anything first."""
+    notes = (*replacement.notes, f"it is reapplied without being removed first: {why}")
+    return replace(replacement, change=Change.UPDATE, removals=(), notes=notes)
+
+
+class ForcedReplacements:
+    """Decides the forced replacements among the steps of one host.
+
+    `chosen_removals` holds the resources that other replacements already remove. Steps are identified by their index,
+    `number`.
+    """
+
+    def __init__(
+        self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: Mapping[Key, Change]
+    ) -> None:
+        self._inputs, self._host, self._steps, self._chosen_removals = inputs, host, steps, chosen_removals
+        self._last_steps = {claimant_of(inputs.stack, host, step): number for number, step in enumerate(steps)}
+
+    def replacement(self, number: int, scope: str, requested: Replacement) -> Replacement:
+        """Return the `requested` replacement with its removals filled in.
+
+        If the resource cannot be removed, the result has a note that says why.
+        """
+        step, entries = self._steps[number], self._inputs.entries(scope)
+        keys = [Key(scope, *name) for name in sorted(requested.resources)]
+        if all(key in self._chosen_removals for key in keys):  # as for a file whose directory is replaced
+            return replace(requested, change=Change.REPLACE)
+        if step.lifecycle.get(CREATE_FIRST):
+            source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
+            return downgrade_to_reapply(requested, f"it has {CREATE_FIRST}{source}, but cannot exist twice")
+        if step.lifecycle.get("destroy") is False:
+            return downgrade_to_reapply(requested, "its task has `destroy: false`")
+        roots = [key.id for key in keys if key in entries and self._can_recreate(number, entries[key])]
+        if not roots:
+            return downgrade_to_reapply(requested, "this task did not create it")
+        return self._with_removals(number, scope, requested, roots, entries.values())
+
+    def _with_removals(
+        self, number: int, scope: str, requested: Replacement, roots: list[ResourceId], entries: Iterable[LedgerEntry]
+    ) -> Replacement:
+        """Return `requested` with the removals of `roots` and all inside them, unless one of those has to stay."""
+        existing = [
+            entry for entry in entries if entry.attributes is not None and entry.key not in self._chosen_removals
+        ]
+        extent = extent_of(roots, existing)
+        removals = [
+            own_disposition(entry, entry.claims, self._inputs.rules, with_data=False)
+            for entry in existing
+            if entry.key.id in extent and not _is_unchanged_part(entry)
+        ]
+        ending = {orphan.key: orphan.claims for orphan in self._inputs.orphans.get(scope, ())}
+        obstacles = [self._obstacle(number, removal, extent, ending.get(removal.key, ())) for removal in removals]
+        # A resource that stays may need one that goes, as a file needs its owner. Needed paths do not count.
+        non_paths = {name for name in extent if not kind_of(name.kind).is_container}
+        staying = (entry for entry in existing if entry.key.id not in extent)
+        obstacles += [f"{describe(entry)} needs it" for entry in staying if non_paths & set(entry.needs)]
+        if why := next(filter(None, obstacles), ""):
+            return downgrade_to_reapply(requested, why)
+        ordered = tuple(in_order(removals))
+        return replace(requested, resources=frozenset(roots), change=Change.REPLACE, removals=ordered)
+
+    def _can_recreate(self, number: int, entry: LedgerEntry) -> bool:
+        """Whether a step can create the resource again.
+
+        The step's module must have created the resource, and no earlier step may manage it.
+        """
+        step = self._steps[number]
+        creator = min(entry.claims, key=lambda claim: (claim.implied, claim.order))  # the oldest that names it
+        only_adjusts = short_name(step.action) == "file" and (step.arguments or {}).get("state") in (None, "file")
+        is_first = self._first_steps.get(entry.key) == number
+        return entry.ownership is Ownership.OWNED and creator.action == step.action and is_first and not only_adjusts
+
+    @cached_property
+    def _first_steps(self) -> Mapping[Key, int]:
+        """The position of the first step that manages each resource."""
+        first_steps: dict[Key, int] = {}
+        for number, step in enumerate(self._steps):
+            for resource in step.managed:
+                first_steps.setdefault(key_of(self._host, step, resource), number)
+        return first_steps
+
+    def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId], ending: Sequence[Claim]) -> str:
+        """Return why a forced replacement must not remove this resource, or "". `ending` are its claims that end."""
+        name, key = describe(removal.entry), removal.key
+        if removal.disposition is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
+            return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
+        option = kind_of(key.kind).number_option  # such as `uid`
+        if option and (self._steps[number].arguments or {}).get(option) is None:
+            return f"without `{option}`, {name} could get another number and lose its files"
+        staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
+        if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
+            return f"another task manages {name} and does not run after this one"
+        comes_along = removal.is_implied and any(source in extent for claim in removal.claims for source in claim.along)
+        is_recreated = comes_along or self._first_steps.get(key, -1) >= number
+        return "" if is_recreated else f"no later task recreates {name}"
+
+
+def _is_unchanged_part(entry: LedgerEntry) -> bool:
+    """Whether `entry` is a line or block of a file that pyplay has never had to change."""
+    return kind_of(entry.key.kind).is_part and entry.ownership is Ownership.OBSERVED
