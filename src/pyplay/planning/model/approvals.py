@@ -54,7 +54,11 @@ class Approvals:
         return [step for step in steps if step.address == address] or steps
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:
-        """Return the keys, such as `[blog]`, that only the loop items at the position `item` and after it have."""
+        """Return the keys of the loop items that have not started, if the loop stops before the position `item`.
+
+        A key is an item's label. For `loop: [blog, shop, blog]` and position 1, the result is only `[shop]`, since an
+        item with the key `[blog]` has started.
+        """
         task = stable_address(address)
         steps = [step for step in self.host(host).steps if stable_address(step.address) == task]
         return {step.key for step in steps} - {step.key for step in steps if step.item < item}

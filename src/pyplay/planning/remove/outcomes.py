@@ -23,7 +23,11 @@ if TYPE_CHECKING:
 
 
 def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
-    """Return the keys of the resources that, according to the host, still need the resource of `removal`."""
+    """Return the keys of the resources that, according to the host, still need the resource of `removal`.
+
+    The host gives only names. Each is of the same kind, as when a package needs a package, or is one of the
+    `neighbours`: the managed resources that the host was told not to harm, such as the services when a package goes.
+    """
     kinds = removal.neighbours.kinds
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
@@ -31,7 +35,8 @@ def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
 def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, LedgerEntry]) -> Removal:
     """Return `removal` updated with the `outcome` of trying it in check mode.
 
-    `entries` are the entries that remain on the same machine.
+    `entries` are the entries that remain on the same machine. If the host declines, the resource is kept for one that
+    needs it. Without such a one, it becomes a `FORGET`: it stays on the host, and leaves the ledger.
     """
     if outcome.status is Status.DONE:
         return replace(removal, reason=outcome.reason, diff=outcome.diff, contents=outcome.contents)
@@ -42,7 +47,7 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
         dependent = entries.get(key)
         if dependent is not None and dependent.claims:
             return hand_over(removal, dependent.key.id, dependent.claims[0].stack, outcome.reason)
-        if key.id in removal.neighbours:  # managed by a new task, so not in the ledger yet
+        if key.id in removal.neighbours:  # it is managed, but by a new task, so it is not in the ledger yet
             return hand_over(removal, key.id, "", outcome.reason)
     return replace(
         removal,
@@ -52,7 +57,11 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
 
 
 def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
-    """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
+    """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left.
+
+    Three dispositions leave the host alone. `FORGET` drops the claims because pyplay gives the resource up, and
+    `RELEASE` because another task manages it or it is absent. `KEEP` holds on to them, unless an heir replaces them.
+    """
     if removal.disposition is Disposition.KEEP and removal.heir is None:
         return entry
     if removal.revoked:  # a user who has only left some groups

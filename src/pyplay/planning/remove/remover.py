@@ -179,7 +179,8 @@ class Remover:
     def _keep_if_undecryptable(self, removal: Removal) -> Removal:
         """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
         is_restored = removal.disposition is Disposition.RESTORE
-        if is_restored and any(is_original_lost(self.ledger.content(digest)) for digest in removal.kept):
+        undo_data = map(self.ledger.content, removal.kept)  # what was saved with each change that is reverted
+        if is_restored and any(map(is_original_lost, undo_data)):
             reason = "its previous content is encrypted with another key"
             return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
         return removal
@@ -215,6 +216,7 @@ class Remover:
         }
         leaving: set[Key] = set()
         for removal in removals:
+            # Its `neighbours` are managed resources that stay, as a service does whose package is to be removed.
             is_held = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
             if removal.is_work and not is_held:
                 leaving.add(removal.key)

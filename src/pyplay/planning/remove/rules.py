@@ -59,7 +59,7 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, clai
     module = bare_name(module_of(entry, claim))
     kind = entry.key.kind
     declaration = declarations.get(claim.action) or declarations.get(module)  # from a `resources.yml`
-    if module == DATA:
+    if module == DATA:  # `pyplay.builtin.data`, whose resource is a value that exists only in the ledger
         return UndoRule(remove=True, restore=True)
     if kind == "path":
         # A path that holds data, such as a user's home, is removed only with `--with-data`.

@@ -59,7 +59,9 @@ def pictures(
     An orphan is a resource that no task manages any more. If `only` is given, the result covers just that host. If the
     loader `auditing` is given, it loads the plays' includes, and the graphs are audited (see `graph.audit`).
     """
-    links: defaultdict[str, Links] = defaultdict(list)  # by host, the file links that the plays so far create
+    # By host, the symbolic and hard links that the plays so far create. If one play links `/srv/current` to `/srv/v2`,
+    # the audit of a later play must know that tasks which use these two paths touch the same files.
+    links: defaultdict[str, Links] = defaultdict(list)
     all_pictures: list[Picture] = []
     for play in analyses.plays:
         expanded = None if auditing is None else ExpandedPlay(analyses, play, auditing)
@@ -109,10 +111,7 @@ def _play_pictures(
         draft = Draft(units, dependencies, {task: _items_of(task, steps) for task, steps in steps_by_task.items()})
         graph = build(draft)
 
-        host_keys = hosts or [""]  # "" stands for hosts that are not known
-        earlier_links = (link for host in host_keys for link in links[host])
-        all_links = sorted({*group.links, *earlier_links})
-        links.update(dict.fromkeys(host_keys, all_links))
+        all_links = _add_links(links, group, hosts)
         resources = {task: _resources_of(steps) for task, steps in steps_by_task.items()}
         findings = audit(draft, group, analysis.profiles, resources, all_links) if expanded else []
 
@@ -123,6 +122,15 @@ def _play_pictures(
         picture = by_graph.setdefault(key, Picture(title, [], graph, findings, unexpanded))
         picture.hosts.extend(hosts)
     return list(by_graph.values())
+
+
+def _add_links(links: dict[str, Links], group: HostGroup, hosts: Sequence[str]) -> Links:
+    """Add the symbolic and hard links that a play creates on `hosts` to those of earlier plays, and return them all."""
+    host_keys = hosts or [""]  # "" stands for hosts that are not known
+    earlier_links = (link for host in host_keys for link in links[host])
+    all_links = sorted({*group.links, *earlier_links})
+    links.update(dict.fromkeys(host_keys, all_links))
+    return all_links
 
 
 def _resources_of(steps: Iterable[Step]) -> list[Resource]:
@@ -206,7 +214,8 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
     for removal in plan.orphans.removals:
-        if removal.disposition is not Disposition.RELEASE:
+        is_managed_or_absent = removal.disposition is Disposition.RELEASE  # only a task's record is dropped
+        if not is_managed_or_absent:
             name = " ".join(removal.key.id)  # such as `package nginx`
             needs = tuple(" ".join(need) for need in removal.entry.needs)
             change = removal.disposition if plan.orphans.prunes else "orphan"
