@@ -78,7 +78,7 @@ class Site:
 
     def answer(self, contact: Contact) -> None:
         worker, seen, by = self.workers[contact.worker], contact.seen, {"by": contact.machine}
-        worker.note_machine(contact.name, seen, contact.peer.options, SecretTexts())
+        worker.machines.note(contact.name, seen, contact.peer.options, SecretTexts())
         # Machines share the entries of an endpoint, so each gets its own there.
         path = ResourceId("path", f"/{contact.endpoint and contact.machine}")
         resource = Resource(id=path, change=Change.UPDATE, before=by, after={**by, "a": 1}, endpoint=contact.endpoint)

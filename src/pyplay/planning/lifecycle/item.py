@@ -319,7 +319,7 @@ class ItemRules:
         if self._recorder.ledger_view is None:
             return None
         task, machine, identity = self._item.task, self._recorder.machine(), probe.machine
-        machine_record = self._recorder.ledger_view.record_of(machine)
+        machine_record = self._recorder.ledger_view.machines.record_of(machine)
         claims: list[Claim] = []
         for entry in entries:
             needs_proof = entry.key.scope == machine and identity

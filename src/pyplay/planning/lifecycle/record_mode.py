@@ -59,7 +59,9 @@ class RecordMode(RunMode):
 
             return with_rules(run, self._ledger_view)
         if run.play.vars_prompt:
-            self._ledger_view.protect_prompt_answers(run.play, run.base)
+            from pyplay.planning.record.secrecy import protect_prompt_answers  # noqa: PLC0415  # few plays prompt
+
+            protect_prompt_answers(run.play, run.base)
         return _ReportingTask(run, self._ledger_view) if may_manage(task.resolved_action) else run
 
 
@@ -148,7 +150,7 @@ class _ReportingItem:
         self._claimant.take_route(destination.connection, destination.become)
         if not self._may_take_fast_path(call, module):
             raise _NeedsRecording
-        self._identifies = not self._ledger_view.has_seen(self._claimant.machine)
+        self._identifies = not self._ledger_view.machines.has_seen(self._claimant.machine)
         # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
         # run after them.
         gate = self._item.gate
@@ -182,9 +184,9 @@ class _ReportingItem:
         secrets = self._item.base.environment.secrets
         # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
         is_delegate = machine not in (self._item.host, CONTROLLER)
-        ledger_view.note_machine(machine, identity, peer.options, secrets, only_if_changed=not is_delegate)
+        ledger_view.machines.note(machine, identity, peer.options, secrets, only_if_changed=not is_delegate)
         self._identified_machine = machine
-        if ledger_view.is_replaced(machine):
+        if ledger_view.machines.is_replaced(machine):
             await self._record_on_new_machine(call)
 
     async def _record_on_new_machine(self, call: RemoteCall) -> None:

@@ -51,10 +51,8 @@ def announce(ledger_view: LedgerView, host: str, step: Step) -> Awaitable[None]:
     """
     ledger, machine = ledger_view.ledger, step.scope or host
     # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
-    for identity in ledger_view.unreported.get(machine, ()):
+    for identity in ledger_view.machines.unreported.get(machine, ()):
         update(ledger, partial(recording_batch, ledger, {machine: identity}, replaces=False))
     reports = ledger_view.reports_of(host, step)
-    # The task's result will tell the controller on which machines and services it has intents to close.
-    intent_scopes = ledger_view.intent_scopes.setdefault((host, step.address), set())
-    intent_scopes.update(report.key.scope for report in reports)
+    ledger_view.note_intents(host, step.address, reports)
     return ledger_view.intent_writer.add(reports)

@@ -26,6 +26,7 @@ from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import notes_of, steps_of
+from pyplay.planning.record.routes import identity_key
 from pyplay.source.read_log import LOG, ReadLog
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
@@ -204,8 +205,7 @@ class LedgerRecorder(MachineTracker):
 
     def _queue_identity(self, name: str, identity: JsonObject) -> None:
         """Queue a new machine identity. Only the first one under a name can replace the recorded machine."""
-        route_anchor = identity["anchors"][0]
-        key = name, identity["binding"], route_anchor
+        key = name, *identity_key(identity)
         if key in self._identities:
             return
         self._identities.add(key)

@@ -31,7 +31,7 @@ from pyplay.planning.record.claiming import Claimant, machine_behind, may_destro
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.planning.record.protection import destruction_of
 from pyplay.planning.record.protocol import CANDIDATES, IDS
-from pyplay.planning.record.secrecy import Secrecy, holds_secret
+from pyplay.planning.record.secrecy import Secrecy, holds_secret, protect_prompt_answers
 from pyplay.planning.record.traits import never_changed
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
@@ -308,7 +308,7 @@ class ItemRecorder:
             self._cut_off = True
             has_lost_connection = isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded)
             if has_lost_connection:  # the call may never have reached the host
-                self.ledger_view.disconnected.add((self.item.host, self.item.task.address))
+                self.ledger_view.note_disconnected(self.item.host, self.item.task.address)
             raise
         # A failure with raw output means that the module was killed before it could answer.
         self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
@@ -346,7 +346,7 @@ class ItemRecorder:
         """Tell the ledger which machine has answered, if `finding` says so."""
         if finding.machine and self.ledger_view is not None:
             machine = self.identified_machine = self.claimant.machine
-            self.ledger_view.note_machine(machine, finding.machine, connection, self.item.base.environment.secrets)
+            self.ledger_view.machines.note(machine, finding.machine, connection, self.item.base.environment.secrets)
 
     @property
     def lifts_protection(self) -> bool:
@@ -416,7 +416,7 @@ class TaskRecorder:
         self._run, self._ledger_view = run, ledger_view
         self.positions: dict[int, tuple[int, Mapping[str, Any]]] = {}
         if ledger_view is not None:
-            ledger_view.protect_prompt_answers(run.play, run.base)
+            protect_prompt_answers(run.play, run.base)
             ledger_view.lifecycle.task_started(run.task)
 
     def replay_key(self) -> ReplayKey:

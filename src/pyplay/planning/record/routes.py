@@ -92,6 +92,12 @@ def machine_identity_of(peer: Peer, marks: Mapping[str, str]) -> JsonObject:
     return _machine_identity(peer, marks.get("id", ""), marks.get("host_key", ""))
 
 
+def identity_key(identity: JsonObject) -> tuple[str, str]:
+    """Return what tells identities apart: which machine has answered, and at which address and route."""
+    dialled = identity["anchors"][0]  # `_machine_identity` puts the route first, and then the host key if there is one
+    return identity["binding"], dialled
+
+
 @lru_cache(4096)
 def _machine_identity(peer: Peer, machine_id: str, quoted_key: str) -> JsonObject:
     options, key = peer

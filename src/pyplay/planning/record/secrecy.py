@@ -5,13 +5,18 @@ Arguments are therefore encrypted by default, with two exceptions:
 
 - literals in the task
 - options that merely name or describe the resource, such as `path` and `mode`
+
+`protect_prompt_answers` adds what the user types at a private `vars_prompt` to the secrets that the run does know.
 """
 
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.contract.values import variable
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, SELECTOR
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.kinds import kind_of
@@ -25,8 +30,10 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
     from pyplay.planning.model.steps import Call
+    from pyplay.playbook.model import Play
     from pyplay.source.shapes import ModuleOptions
     from pyplay.templating.secrets import SecretTexts
+    from pyplay.templating.templar import Templar
 
 _DESCRIPTIVE_OPTIONS = frozenset({
     "path", "dest", "name", "pkg", "package", "state", "mode", "owner", "group", "groups", "user", "uid", "gid", "home",
@@ -172,3 +179,11 @@ def _texts(value: Any) -> Iterator[str]:
                 yield from _texts(member)
     elif value is not None and not isinstance(value, bool):
         yield str(value)
+
+
+def protect_prompt_answers(play: Play, templar: Templar) -> None:
+    """Treat the answers to the private prompts of `play` as secrets."""
+    for prompt in play.vars_prompt:
+        with suppress(AuthorError):
+            if prompt.get("private", True) and isinstance(answer := variable(templar, prompt["name"]), str):
+                templar.environment.secrets.add(answer)

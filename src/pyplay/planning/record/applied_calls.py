@@ -1,0 +1,107 @@
+"""Answer a module call from the ledger instead of from the host, for `plan --no-refresh`.
+
+Such a plan assumes that nobody has touched the hosts since the last apply. A task that repeats its last call then
+changes nothing, unless a later task has undone its work. In that case, and in any doubt, the host is asked after all.
+
+The ledger has an *entry* for each resource, with a *claim* for each task that manages it.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import cache
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.ledger.receipts import portable_arguments
+from pyplay.ledger.resources.model import Change, Resource
+from pyplay.planning.record.known_claims import entries_in, is_reliable
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.source.shapes import ModuleOptions
+
+
+class _RecordedCall(NamedTuple):
+    """The arguments with which `claim` was last applied to `entry`. For `is_in_effect`, see `_still_in_effect`."""
+
+    args: ModuleOptions
+    entry: LedgerEntry
+    claim: Claim
+    is_in_effect: bool
+
+
+class AppliedCalls:
+    """The calls that the tasks of one playbook (`stack`) have last applied."""
+
+    def __init__(self, ledger: Ledger, stack: str) -> None:
+        self._ledger, self._stack = ledger, stack
+        self._calls: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}  # by machine; see `_calls_on`
+
+    def resources_of(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
+        """Return the recorded resources of a call, marked as unchanged, so that a plan need not ask the host.
+
+        `claimant` is the tuple (stack, host, task address, item key). The result is empty unless both of these are
+        true:
+
+        - The claimant last applied the resources with the arguments `args`.
+        - The entries of the resources are still reliable.
+        """
+        calls = self._calls_on(machine).get((*claimant, _path_in(args)), ())
+        args_as_stored = portable_arguments(args)
+        matching = [call for call in calls if call.args == args_as_stored]
+        if not all(call.is_in_effect and is_reliable(call.entry) for call in matching):
+            return ()
+        # A call that changes nothing does not report what it once made on the side, such as a parent directory.
+        return tuple(_unchanged_resource(call.entry) for call in matching if not call.claim.implied)
+
+    def _calls_on(self, machine: str) -> Mapping[tuple[str, ...], list[_RecordedCall]]:
+        """Return the stack's recorded calls on `machine`, by claimant and path."""
+        if machine not in self._calls:
+            calls = self._calls[machine] = defaultdict[tuple[str, ...], list[_RecordedCall]](list)
+            arguments_of = cache(self._ledger.arguments)
+            for entry in entries_in(self._ledger, machine):
+                for claim, is_in_effect in _still_in_effect(entry):
+                    if claim.stack == self._stack and (args := arguments_of(claim.arguments)) is not None:
+                        calls[*claim.claimant, _path_in(args)].append(_RecordedCall(args, entry, claim, is_in_effect))
+        return self._calls[machine]
+
+
+def _path_in(args: ModuleOptions) -> str:
+    """Return what tells apart the many calls that copy a tree."""
+    return str(args.get("dest") or args.get("path"))
+
+
+def _still_in_effect(entry: LedgerEntry) -> Iterator[tuple[Claim, bool]]:
+    """Yield each claim, and whether the resource is still as its task has left it.
+
+    If one task gives a file mode 0600 and a later one 0644, the first is no longer in effect: it changes the file again
+    in every run. Neither is a task that creates a file which a later one removes.
+    """
+    exists = entry.attributes is not None
+    # By attribute, the later calls that set it. A call is known by the digest of its arguments.
+    later_calls: defaultdict[str, set[str]] = defaultdict(set)
+    for claim in reversed(entry.claims):
+        managed = claim.watched  # the attributes that the task sets, such as ("mode", "owner", "type")
+        is_overridden = any(call != claim.arguments for name in _overriding(managed) for call in later_calls[name])
+        yield claim, claim.present == exists and not is_overridden
+        for name in managed:
+            later_calls[name].add(claim.arguments)
+
+
+def _overriding(managed: Sequence[str]) -> set[str]:
+    """Return the attributes by which a later task would override one that sets the `managed` attributes."""
+    # A task that appends a user to the group adm manages `groups:adm`. Setting the whole of `groups` undoes that.
+    names = {name.partition(":")[0] for name in managed}
+    # Every task on a path manages its type (file, directory or link). If that counted, any two would be in conflict.
+    return names - {"type"}
+
+
+def _unchanged_resource(entry: LedgerEntry) -> Resource:
+    path, state = entry.key.id.file, entry.attributes
+    paths = (path,) if path.startswith("/") else ()
+    return Resource(
+        id=entry.key.id, change=Change.NONE, before=state, after=state, needs=entry.needs, reads=paths, writes=paths
+    )

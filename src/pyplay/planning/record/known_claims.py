@@ -1,0 +1,110 @@
+"""Tell a worker what the ledger holds already, so that it is not reported and written again.
+
+The ledger has an *entry* for each resource, with a *claim* for each task that manages it. On a host that is already
+configured, nearly every task would only repeat its claim. There are two chances to notice that:
+
+- Before a call, `has_receipt` says whether the same task has made the same call before. The host then need not describe
+  its resources unless they change.
+- After a call, `holds` compares what the host has described with the ledger.
+
+The ledger is read once for each *scope*, the machine or service that has a resource, and only hashes are kept.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import cache
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import belongs_to
+from pyplay.ledger.model import Unreadable
+from pyplay.ledger.receipts import call_digest
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.record.seen_machines import SeenMachines
+    from pyplay.source.shapes import ModuleOptions
+
+
+class KnownClaims:
+    """What `ledger` held when this worker first asked. `stack` names the playbook that is running."""
+
+    def __init__(self, ledger: Ledger, stack: str, machines: SeenMachines) -> None:
+        self._ledger, self._stack, self._machines = ledger, stack, machines
+        self._receipts: dict[str, set[str]] = {}  # by machine, the digests of the recorded calls
+        self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
+        self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
+
+    def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
+        """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
+        if self._machines.is_replaced(machine):  # the receipts are those of its predecessor
+            return False
+        receipts = self._receipts.get(machine)
+        if receipts is None:
+            receipts = self._receipts[machine] = set[str]()
+            with suppress(LedgerError):
+                receipts |= self._ledger.recorded_calls(machine, self._stack)
+        return bool(receipts) and call_digest(self._ledger.codec, caller, module, args) in receipts
+
+    def holds(self, report: Report) -> bool:
+        """Whether the ledger has the claim of `report`, and the same values for the attributes that it manages."""
+        key_hash = hash(report.key)
+        if report.tainted or key_hash in self._outdated:
+            return False
+        fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
+        return _fingerprint(report.claim, report.resource.after) in fingerprints
+
+    def invalidate(self, reports: Sequence[Report]) -> None:
+        """Stop relying on what was read about the resources of `reports`, which the controller is going to write."""
+        self._outdated.update(hash(report.key) for report in reports)
+
+    def _fingerprints_in(self, scope: str) -> dict[int, tuple[int, ...]]:
+        """Return the fingerprints of the reliable claims in `scope`, by the hash of the resource's key."""
+        if scope in self._fingerprints:
+            return self._fingerprints[scope]
+        record_of = cache(self._machines.record_of)
+
+        def is_current(claim: Claim) -> bool:
+            """A service keeps the claims of a machine that was replaced. Its successor must report them again."""
+            return claim.machine == scope or belongs_to(record_of(claim.machine), claim)
+
+        fingerprints: dict[int, tuple[int, ...]] = {}
+        for entry in filter(is_reliable, entries_in(self._ledger, scope)):
+            claims = filter(is_current, entry.claims)
+            fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
+        self._fingerprints[scope] = fingerprints
+        return fingerprints
+
+
+def entries_in(ledger: Ledger, scope: str) -> list[LedgerEntry]:
+    """Return the entries of `scope`, or none if the ledger cannot be read."""
+    try:
+        return list(ledger.entries(scope).values())
+    except LedgerError:  # treat everything as unrecorded; the controller reports the error
+        return []
+
+
+def is_reliable(entry: LedgerEntry) -> bool:
+    """Whether `entry` shows its resource as its tasks want it."""
+    if entry.tainted:  # the next apply must replace the resource
+        return False
+    if entry.accepted:  # it holds drift that the user has accepted, and that a task may undo
+        return False
+    return not entry.secret or entry.is_readable  # its secrets may be encrypted with another key
+
+
+def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:
+    """Return a hash of everything that the ledger stores about `claim`. If it is unchanged, no write is needed."""
+    # Only the attributes that the task manages count, such as the mode of a file but not its content.
+    state = None if attributes is None else [attributes.get(name) for name in claim.watched]
+    fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
+    rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
+    labels = claim.receipt, claim.title, claim.notify, claim.sources
+    return hash((claim.claimant, labels, fields, dumps([state, claim.route, rules])))

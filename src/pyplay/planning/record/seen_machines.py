@@ -1,0 +1,96 @@
+"""Keep track, in a worker, of which machine has answered under each host name.
+
+If web1 is reinstalled, the ledger's entries for web1 describe a machine that is gone, and must no longer count. So a
+call also yields the *identity* of its machine: its machine id, its host key and how it was reached. What the call
+reports carries a digest of that identity, its *binding*.
+
+The ledger has a *record* of the machine behind each name, and accepts a report only if that record lists its binding.
+The controller keeps the records up to date, from the identities that are collected here.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import is_other_machine, is_proven, updated
+from pyplay.planning.record.routes import connection_variables_of, identity_key
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.connection.base import ConnectionOptions
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.source.shapes import JsonObject
+    from pyplay.templating.secrets import SecretTexts
+
+
+_CONNECTION_VARIABLES = "words"
+"""The stored key for `ansible_host` and the like, which reach a machine even after it has left the inventory."""
+
+
+class SeenMachines:
+    """The machines that have answered this worker. `records` is true if the run writes to `ledger`."""
+
+    def __init__(self, ledger: Ledger, *, records: bool) -> None:
+        self._ledger, self._records = ledger, records
+        self._identities: dict[str, dict[tuple[str, str], dict[str, Any]]] = {}  # by name, then by `identity_key`
+        self._replaced: set[str] = set()
+        self.unreported: dict[str, list[dict[str, Any]]] = {}  # by name, the identities still to be sent
+
+    def has_seen(self, machine: str) -> bool:
+        """Whether a machine has answered under this name in this worker. It may not be the one that answers next."""
+        return machine in self._identities
+
+    def is_replaced(self, machine: str) -> bool:
+        """Whether this run has found that the name `machine` now belongs to a different machine."""
+        return machine in self._replaced
+
+    def note(
+        self,
+        machine: str,
+        identity: JsonObject,
+        connection: ConnectionOptions,
+        secrets: SecretTexts,
+        *,
+        only_if_changed: bool = False,
+    ) -> None:
+        """Note that `identity` has answered under the name `machine`, and keep it for the controller.
+
+        With `only_if_changed`, an identity that the ledger knows already is sent only along with a report. A host on
+        which a plain run changes nothing then gives the controller nothing to record.
+        """
+        identities = self._identities.setdefault(machine, {})
+        key = identity_key(identity)
+        if key in identities:
+            return
+        record = self.record_of(machine)
+        variables = connection_variables_of(connection, secrets, stored=record.get(_CONNECTION_VARIABLES))
+        identity = identities[key] = {**identity, _CONNECTION_VARIABLES: variables}
+        if not (only_if_changed and _is_up_to_date(record, identity)):
+            self.unreported.setdefault(machine, []).append(identity)
+        if self._records and is_other_machine(record, identity):
+            self._replaced.add(machine)
+
+    def record_of(self, machine: str) -> Mapping[str, Any]:
+        """Return the ledger's record of `machine`, which is empty if there is none."""
+        with suppress(LedgerError):
+            return self._ledger.document(MACHINE, machine).body or {}
+        return {}
+
+    def take_identities(self, names: Sequence[str], reports: Sequence[Report]) -> list[tuple[str, dict[str, Any]]]:
+        """Return the identities to send, with their names: the unreported ones of `names`, and those of `reports`."""
+        to_send = [(name, identity) for name in names for identity in self.unreported.pop(name, ())]
+        # A report must never arrive before its machine's identity, whichever result reaches the controller first.
+        for name, binding in {(report.claim.machine, report.claim.binding) for report in reports}:
+            identities = self._identities.get(name, {}).values()
+            to_send += [(name, identity) for identity in identities if identity["binding"] == binding]
+        return to_send
+
+
+def _is_up_to_date(record: Mapping[str, Any], identity: Mapping[str, Any]) -> bool:
+    """Whether `identity` is the machine of `record`, and has nothing to add to it, such as a new port or login user."""
+    return is_proven(record, identity) and updated(record, identity) == record
