@@ -16,30 +16,26 @@ A `Finding` is a call's result together with its resources. An *event* is `creat
 
 from __future__ import annotations
 
-import hashlib
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.actions.base import NO_JOB_KEY, ActionRefused
-from pyplay.contract import outcome
-from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.contract.values import author_failure
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, Key, LedgerEntry
-from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
+from pyplay.planning.lifecycle.data_resource import data_finding
+from pyplay.planning.lifecycle.item_actions import ItemActions, StopError
 from pyplay.planning.model.replacements import CREATE_FIRST
-from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.planning.record.recording import KNOWN_FINDING, ItemRecorder, RecordedTask
 from pyplay.playbook.action_table import DATA, traits_of
-from pyplay.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules, Trigger
+from pyplay.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.run_mode import PLAIN_MODE, RunnableTask
@@ -47,7 +43,7 @@ from pyplay.templating.compiler.codegen import SELF
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.ledger.model import Claim
     from pyplay.planning.record.ledger_view import LedgerView
@@ -60,14 +56,6 @@ if TYPE_CHECKING:
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
 _CREATING_CHANGES = (Change.CREATE, Change.REPLACE, Change.CREATE_THEN_REMOVE)
 _EVENTS = {"create": _CREATING_CHANGES, "update": (Change.UPDATE,), "destroy": (Change.REMOVE, Change.REPLACE)}
-
-
-class _StopError(Exception):
-    """A check or a triggered action failed. `result` becomes the item's result."""
-
-    def __init__(self, result: Result) -> None:
-        self.result = result
-        super().__init__(result.get("msg"))
 
 
 class Predictor(Protocol):
@@ -105,10 +93,9 @@ class ItemRules:
     """
 
     def __init__(self, recorder: ItemRecorder, task_run: triggers.TaskRunFactory, *, replaces: bool) -> None:
-        self._recorder, self._item, self._task_run, self._replaces = recorder, recorder.item, task_run, replaces
+        self._recorder, self._item, self._replaces = recorder, recorder.item, replaces
         self._rules: Rules = self._item.task.lifecycle or Rules()
-        self._events: Mapping[str, bool | Unknown] = {}  # which of `create`, `update` and `destroy` happen
-        self._notified: list[str] = []  # the handlers that the item's actions have notified
+        self._actions = ItemActions(recorder, self._rules.action_trigger, task_run)
         self._predictor: Predictor | None = None
         self.is_renewed = False
 
@@ -135,9 +122,9 @@ class ItemRules:
             # The item failed (through failed_when, for example) before its postconditions and actions could run.
             elif result.get("failed") and self._item.task.lifecycle:
                 self._recorder.tainted = self._has_created()
-        except _StopError as stop:
+        except StopError as stop:
             return {**stop.result, "changed": bool(result.get("changed"))}
-        self._item.outcome.notify += tuple(self._notified)
+        self._item.outcome.notify += tuple(self._actions.notified)
         return result
 
     async def _before_attempts(self, proceed: RunAttempts, attempts: int) -> Result:
@@ -154,10 +141,10 @@ class ItemRules:
 
     async def _after_success(self, result: Result) -> None:
         """Record the item's destroy actions, check its postconditions, and run its `after_*` actions."""
-        if not self._events and self._predictor is not None:
+        if not self._actions.events and self._predictor is not None:
             # No call has shown an event, but the real run may cause one. The plan must then list its actions.
-            self._events = self._predictor.unknown_events(None)
-            await self._trigger("before", {})
+            self._actions.events = self._predictor.unknown_events(None)
+            await self._actions.run("before", {})
         # Postconditions and actions read the item's result as `self`. Jinja reserves that name, so it has a second one.
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._item.visible(result))
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
@@ -166,7 +153,7 @@ class ItemRules:
             self._recorder.tainted = self._has_created()  # this stays if the check raises
             await self._check("postcondition", self_vars)
             self._recorder.tainted = False
-        await self._trigger("after", self_vars)
+        await self._actions.run("after", self_vars)
 
     def _has_created(self) -> bool:
         """Whether the item has created a resource that it names, and not just a parent directory, for example."""
@@ -185,7 +172,7 @@ class ItemRules:
                 self._recorder.rules[ON_DESTROY] = actions
 
     async def _check(self, kind: str, variables: Variables) -> None:
-        """Evaluate the checks of `kind`, "precondition" or "postcondition". Raises _StopError if one fails."""
+        """Evaluate the checks of `kind`, "precondition" or "postcondition". Raises StopError if one fails."""
         checks = getattr(self._rules, kind)
         if not checks or (self._predictor and self._predictor.is_uncertain()):
             return
@@ -193,7 +180,7 @@ class ItemRules:
         checked = await self._item.context.evaluator.run(run_checks, templar, checks, kind)
         self._recorder.rules[kind] = list(checked.results)
         if checked.failure is not None:
-            raise _StopError(checked.failure)
+            raise StopError(checked.failure)
 
     def _read_rules(self) -> None:
         """Evaluate the item's rules for the recorder, and warn about those that have no effect in this run."""
@@ -239,9 +226,9 @@ class ItemRules:
         if ignored and not finding.result.get("failed") and self._already_exists(managed, entries):
             call, finding = await self._without_ignored(ignored, call, finding, entries)
         # An item may make several calls. Only the first one that causes an event runs the actions.
-        if not self._events and (events := self._events_of(finding, entries)):
-            self._events = events
-            await self._trigger("before", {})
+        if not self._actions.events and (events := self._events_of(finding, entries)):
+            self._actions.events = events
+            await self._actions.run("before", {})
         return await proceed(call)
 
     async def _without_ignored(
@@ -272,25 +259,7 @@ class ItemRules:
         return await examine(call.remote, call.name, call.args, Terms(identify=True), blobs=blobs, check_mode=True)
 
     def _data(self, args: ModuleOptions) -> Finding:
-        """Return the finding of `pyplay.builtin.data`, which calls no host.
-
-        A plain run records nothing, so that the next apply still sees the change.
-        """
-        if (ledger_view := self._recorder.ledger_view) is None or not self._replaces:
-            return Finding({"changed": False})
-        address, key = self._item.task.address, self._recorder.claimant.key()
-        machine, stack = self._recorder.machine(), ledger_view.stack
-        is_unnamed_loop_item = self._item.item_vars and not key.strip("[]")
-        if is_unnamed_loop_item:
-            raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and remove no_log")
-        # The resource is named after its task. Other playbooks and hosts that use the machine must get other names.
-        name = address + key
-        if not address.startswith(f"{stack} > "):
-            name = f"{stack}: {name}"
-        if machine != self._item.host:
-            name = f"{name} for {self._item.host}"
-        recorded = ledger_view.lifecycle.claimed(machine, self._item.host, address, key)
-        return _data_finding(args["input"], name, recorded)
+        return data_finding(self._recorder, args, replaces=self._replaces)
 
     def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
         """Return the ledger's entries for those of `resources` that it records."""
@@ -322,6 +291,7 @@ class ItemRules:
         machine_record = self._recorder.ledger_view.machines.record_of(machine)
         claims: list[Claim] = []
         for entry in entries:
+            # After a reinstall, the name leads to another machine, which must not get the old one's arguments.
             needs_proof = entry.key.scope == machine and identity
             for claim in entry.claims:
                 if claim.action != task.resolved_action:
@@ -330,8 +300,6 @@ class ItemRules:
                     claims.append(claim)
         claims.sort(key=lambda claim: (claim.address == task.address, claim.order))  # the best one comes last
         return self._recorder.ledger_view.ledger.arguments(claims[-1].arguments) if claims else None
-
-    # -- triggers ------------------------------------------------------------------------------------------------
 
     def _events_of(self, finding: Finding, entries: Sequence[LedgerEntry]) -> Mapping[str, bool | Unknown]:
         """Return the events that the call will cause. Applying a tainted resource again counts as `create`."""
@@ -342,54 +310,6 @@ class ItemRules:
         if renews and any(each.after is not None for each in _managed(finding)):
             return {"create": True}
         return {event: True for event, causes in _EVENTS.items() if changes.intersection(causes)}
-
-    async def _trigger(self, moment: str, self_vars: Variables) -> None:
-        """Run the actions that the item's events trigger. `moment` is "before" or "after"."""
-        item = self._item
-        happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
-        if not happening:
-            return
-        for trigger in self._rules.action_trigger:
-            fires = triggers.fires(self._item.templar(), trigger, happening)
-            if fires is False:  # in a plan it may be unknown
-                continue
-            for action in trigger.actions:
-                variables = {**item.loop_state.overlay, **item.item_vars, **self_vars, triggers.FIRES: fires}
-                action_result = await triggers.run_action(self._task_run, self._recorder, trigger, action, variables)
-                self._take_action(action_result, moment, action.label)
-                if (action_result.failed or action_result.unreachable) and not action_result.ignored:
-                    self._action_failed(trigger, action_result, action.label)
-
-    def _take_action(self, result: TaskResult, moment: str, name: str) -> None:
-        """Merge the steps, variables and notifications of a finished action into the item, and report the action."""
-        item, state = self._item, self._item.loop_state
-        if moment == "before":
-            self._recorder.steps_before += steps_of(result)
-        else:
-            self._recorder.steps_after += steps_of(result)
-        registered = result.register_vars or {}
-        if result.register:
-            registered = {result.register: outcome.without_internal_keys(result.result)}
-        # The store carries variables to later tasks, and the overlay shows them to the rest of this one.
-        state.store.merge(result.store)
-        state.store.merge({"set_facts": {item.host: registered}})
-        state.overlay.update(result.store.get("set_facts", {}).get(item.host, {}), **registered)
-        self._notified += result.notify
-        if not item.context.options.planning and not result.skipped:
-            shown = ItemResult(host=item.host, task_id=item.task.id, result=result.result, label=f"{moment}: {name}")
-            item.context.emit(replace(shown, private=result.private or item.outcome.private, action=result.action))
-
-    def _action_failed(self, trigger: Trigger, result: TaskResult, name: str) -> None:
-        """Raise _StopError. `on_failure: continue` prevents that, unless the host is halted or unreachable."""
-        if result.halts or result.unreachable:
-            self._item.outcome.halts = result.halts
-            self._item.outcome.private |= result.private
-            raise _StopError(result.result["results"][-1] if result.looped else dict(result.result))
-        consequence = triggers.on_failure(self._item.templar(), trigger)
-        if consequence != "continue":
-            self._recorder.tainted = consequence == "taint"
-            detail = "" if result.private else f": {result.result.get('msg')}"
-            raise _StopError(outcome.failure(f"The action '{name}' failed{detail}"))
 
 
 def _evaluate_flag(templar: Templar, name: str, raw_value: Any) -> bool:
@@ -417,26 +337,3 @@ def _as_unchanged(finding: Finding, more: Mapping[str, Any]) -> Finding:
     ]
     result = {key: value for key, value in finding.result.items() if key != "diff"}
     return replace(finding, result={**result, **more, "changed": False}, resources=tuple(resources))
-
-
-def _data_finding(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
-    """Report the resource of `pyplay.builtin.data`, a `value` that exists only in the ledger, as a module call would.
-
-    `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the
-    recorded value cannot be decrypted.
-    """
-    entry = next((each for each in recorded if each.key.kind == "data"), None)
-    if entry is not None and not entry.is_readable:
-        raise ActionRefused("the last applied value is encrypted with another key")
-    before = entry.attributes if entry else None
-    after = {"content": hashlib.sha256(dumps(to_stored(value)).encode()).hexdigest()}
-    if before is None:
-        change = Change.CREATE
-    elif before == after:
-        change = Change.NONE
-    else:
-        change = Change.UPDATE
-    resource = Resource(
-        id=entry.key.id if entry else ResourceId("data", name), change=change, before=before, after=after
-    )
-    return Finding({"changed": resource.changes}, (resource,))

@@ -19,8 +19,8 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
 from pyplay.ledger.store.sql import connect
 from pyplay.planning.record.claiming import machine_behind
+from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.record.protection import RULE, Protections
-from pyplay.planning.record.recording import check_unprotected
 from pyplay.source import inputs
 from pyplay.source.blocking import refuse_ahead
 from pyplay.startup.dataclass import replace

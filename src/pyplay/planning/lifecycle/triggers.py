@@ -16,7 +16,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.conditions import any_of
-from pyplay.planning.record.recording import check_unprotected
+from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.record.routes import anchor_of, route_of
 from pyplay.planning.record.secrecy import holds_secret
 from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable

@@ -4,7 +4,7 @@ The rule is stored in the ledger, the database of applied resources. It therefor
 deleted from the playbook.
 
 Plans and removals are checked as a whole before anything changes (`check_tasks`, `check_removals`). A call that no plan
-has predicted is checked just before it is sent (`recording.check_unprotected`).
+has predicted is checked just before it is sent (`protected_calls`).
 """
 
 from __future__ import annotations

@@ -14,38 +14,31 @@ The recorders hook into an item's run through `ItemParts`, which are middleware 
 from __future__ import annotations
 
 import asyncio
-from contextlib import suppress
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from pyplay.actions.base import ActionRefused
 from pyplay.connection.kinds import DEVICE_ACTIONS, DEVICE_KINDS
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
-from pyplay.ledger.model import ENVIRONMENT, Key
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.model.steps import CONTROLLER, Call, Step, Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
-from pyplay.planning.record.claiming import Claimant, machine_behind, may_destroy
+from pyplay.planning.record.claiming import Claimant, may_destroy
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
-from pyplay.planning.record.protection import destruction_of
+from pyplay.planning.record.for_ledger import step_fields, with_secrets_marked
+from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.record.protocol import CANDIDATES, IDS
-from pyplay.planning.record.secrecy import Secrecy, holds_secret, protect_prompt_answers
-from pyplay.planning.record.traits import never_changed
+from pyplay.planning.record.secrecy import protect_prompt_answers
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
-from pyplay.shipping.call_status import CallState
-from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
-from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, TaskHooks, TaskRun
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -55,9 +48,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.planning.record.protection import Protections
     from pyplay.source.shapes import Result
-    from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.templating.templar import Templar
@@ -187,7 +178,10 @@ class ItemRecorder:
         key = self.claimant.key()
         fields.setdefault("calls", tuple(self.calls))
         fields.setdefault("replacement", self.replacement)
-        fields |= self._ledger_fields(key, fields["calls"])
+        if self.only_shown:
+            fields["secret"] = True  # the safe value, which saves the search for secrets
+        elif self.ledger_view is not None:
+            fields |= step_fields(item, key, self.claimant.route, fields["calls"])
         return Step(
             arguments=to_stored(item.arguments),
             route=self.claimant.route,
@@ -209,37 +203,6 @@ class ItemRecorder:
             tainted=self.tainted,
             **fields,
         )
-
-    def _ledger_fields(self, key: str, calls: Sequence[Call]) -> dict[str, Any]:
-        """Return the fields that a step needs only if it reaches the ledger. `key` names the loop item."""
-        item, task = self.item, self.item.task
-        if self.only_shown:
-            return {"secret": True}  # the safe value, which saves the search for secrets
-        if self.ledger_view is None:
-            return {}
-        if any(call.resources for call in calls):
-            names = [task.address, task.label, key, self.claimant.route]
-            return {"secret": holds_secret(names, item.base.environment.secrets), **self._title_and_notifications()}
-        if any(status.state is CallState.BROKEN_OFF for status in item.sent):
-            return self._title_and_notifications()  # it may have made a change, so its handlers stay pending
-        return {}
-
-    def _title_and_notifications(self) -> dict[str, Any]:
-        """Return the task's rendered name (`title`) and `notify`, as far as they can be rendered and are no secret."""
-        item, task = self.item, self.item.task
-        fields: dict[str, Any] = {}
-        if is_template(task.name) and not item.outcome.private:
-            with suppress(AuthorError, BlockingLookup):
-                fields["title"] = task.titled(str(without_blocking(item.base.resolve, task.name, repeatable=False)))
-        if task.notify and not never_changed(task):
-            with suppress(AuthorError, BlockingLookup):
-                fields["notify"] = without_blocking(notifications_of, item.templar(), task, repeatable=False)
-        if not fields or holds_secret(list(fields.values()), item.base.environment.secrets):
-            return {}
-        return {
-            "title": str.__str__(fields.get("title", "")),
-            "notify": tuple(map(str.__str__, fields.get("notify", ()))),
-        }
 
     def predicted_step(self, call: RemoteCall, probe: Finding) -> Step:
         """Return the step that is predicted by `probe`, the outcome of `call` in check mode."""
@@ -376,21 +339,9 @@ class ItemRecorder:
         if not call.resources and self.job is None:  # a job reports its resources only when it ends
             return call
         if ledger_view.records and finding.machine:
+            # The binding is a digest of who has answered. By it, the ledger tells a reinstalled host from the old one.
             call = replace(call, binding=finding.machine["binding"])
-        return self._with_secrets_marked(call, finding, call_options)
-
-    def _with_secrets_marked(self, call: Call, finding: Finding, call_options: Mapping[str, Any]) -> Call:
-        item, task = self.item, self.item.task
-        declared_secrets = None  # only a built-in module is relied on to declare them all
-        if _is_built_in(task.resolved_action):
-            declared_secrets = (*call.secret, *finding.secret_options)
-        elif self._environment:
-            # A third-party module may find its server or credentials there, and a removal must repeat the call.
-            call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
-        secrets = item.base.environment.secrets
-        secrecy = Secrecy(task.args, secrets, private=item.outcome.private, shows_diff=task.diff is not False)
-        sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
-        return secrecy.mark_secrets(call, declared_secrets, sent_files.get("src"))
+        return with_secrets_marked(self.item, call, finding, call_options, self._environment)
 
 
 def _call_of(call: RemoteCall, finding: Finding) -> Call:
@@ -475,32 +426,3 @@ class RecordedTask(TaskHooks):
         """Run and record `item`."""
         recorder = self._recorder.recorder_of(item)
         return recorder.run(self._parts(recorder), recorder.steps)
-
-
-async def check_unprotected(
-    context: TaskContext,
-    request: RemoteRequest,
-    call: RemoteCall,
-    protections: Callable[[str], Awaitable[Protections]],
-    *,
-    lifts: bool,
-) -> None:
-    """Raise ActionRefused if the call would remove a resource that `prevent_destroy` protects.
-
-    A plan normally checks that in advance. This covers plain runs, and the tasks that a plan could not predict.
-
-    `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
-    `protections` returns those of a machine or service. The call is tried in check mode with `request`.
-    """
-    task = request.task
-    connection, _become = await call.remote.route()
-    machine = machine_behind(connection, request.target)
-    # A built-in module changes only resources on `machine` itself. If none of those is protected, the call is safe.
-    if _is_built_in(task.resolved_action) and not await protections(machine):
-        return
-    probe = await examine(context.remote(request), call.name, call.args, Terms())
-    for resource in filter(destruction_of, probe.resources):
-        key = Key(resource.endpoint or machine, *resource.id)
-        attempt = f"'{task.label}' would {destruction_of(resource)}"
-        for diagnostic in (await protections(key.scope)).against(key, attempt, lifts=lifts):
-            raise ActionRefused(f"{diagnostic.message}; {diagnostic.help}")

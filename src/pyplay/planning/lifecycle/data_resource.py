@@ -1,0 +1,71 @@
+"""Answer the calls of `pyplay.builtin.data`, a resource that exists only in the ledger, like `terraform_data`.
+
+A task with `input: "{{ schema_version }}"` reports a change whenever that value differs from the last apply's, and so
+can trigger actions or replacements. No host is called. A digest of the value is compared with the one in the ledger,
+and the outcome takes the form of any other call's: a `Finding`, which is a result together with its resources.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.base import ActionRefused
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.model.values import to_stored
+from pyplay.planning.record.examine import Finding
+from pyplay.playbook.action_table import DATA
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.source.shapes import ModuleOptions
+
+
+def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool) -> Finding:
+    """Return the finding of `pyplay.builtin.data`, which calls no host.
+
+    `replaces` is false in a plain run. That records nothing, so that the next apply still sees the change.
+    """
+    if (ledger_view := recorder.ledger_view) is None or not replaces:
+        return Finding({"changed": False})
+    address, key = recorder.item.task.address, recorder.claimant.key()
+    machine, stack = recorder.machine(), ledger_view.stack
+    # `key` is the loop item's name in brackets, such as "[alice]".
+    is_unnamed_loop_item = recorder.item.item_vars and not key.strip("[]")
+    if is_unnamed_loop_item:
+        raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and remove no_log")
+    # The resource is named after its task. Other playbooks and hosts that use the machine must get other names.
+    name = address + key
+    if not address.startswith(f"{stack} > "):
+        name = f"{stack}: {name}"
+    if machine != recorder.item.host:
+        name = f"{name} for {recorder.item.host}"
+    recorded = ledger_view.lifecycle.claimed(machine, recorder.item.host, address, key)
+    return _compare(args["input"], name, recorded)
+
+
+def _compare(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
+    """Report whether `value` is new, unchanged or updated, as a module call would.
+
+    `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the
+    recorded value cannot be decrypted.
+    """
+    entry = next((each for each in recorded if each.key.kind == "data"), None)
+    if entry is not None and not entry.is_readable:
+        raise ActionRefused("the last applied value is encrypted with another key")
+    before = entry.attributes if entry else None
+    after = {"content": hashlib.sha256(dumps(to_stored(value)).encode()).hexdigest()}
+    if before is None:
+        change = Change.CREATE
+    elif before == after:
+        change = Change.NONE
+    else:
+        change = Change.UPDATE
+    resource = Resource(
+        id=entry.key.id if entry else ResourceId("data", name), change=change, before=before, after=after
+    )
+    return Finding({"changed": resource.changes}, (resource,))

@@ -1,0 +1,86 @@
+"""Add to the record of a loop item what only the ledger needs: its display name, its handlers, and what is secret.
+
+The ledger outlives the playbook and its variables. It must be able to show `name: Create {{ user }}` as it was
+rendered, and to tell which handlers a change has notified. It must not hold a password in plain text.
+
+`str.__str__` turns a string from YAML, which carries its origin, into plain data that can be stored.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.model import ENVIRONMENT
+from pyplay.planning.model.values import to_stored
+from pyplay.planning.record.secrecy import Secrecy, holds_secret
+from pyplay.planning.record.traits import never_changed
+from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.call_status import CallState
+from pyplay.source.blocking import BlockingLookup, without_blocking
+from pyplay.startup.dataclass import replace
+from pyplay.tasks.keywords import notifications_of
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.planning.model.steps import Call
+    from pyplay.planning.record.examine import Finding
+    from pyplay.source.shapes import JsonObject
+    from pyplay.tasks.item_run import ItemRun
+
+
+def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call]) -> dict[str, Any]:
+    """Return the ledger's fields for the `Step` that sums up the `calls` of `item`.
+
+    `key` names the item in its loop, and `route` has variables such as `ansible_become_user`. Both are stored, so both
+    are searched for secrets: a loop may be over passwords.
+    """
+    task = item.task
+    if any(call.resources for call in calls):
+        names = [task.address, task.label, key, route]
+        return {"secret": holds_secret(names, item.base.environment.secrets), **_title_and_notifications(item)}
+    if any(status.state is CallState.BROKEN_OFF for status in item.sent):
+        return _title_and_notifications(item)  # it may have made a change, so its handlers stay pending
+    return {}
+
+
+def _title_and_notifications(item: ItemRun) -> dict[str, Any]:
+    """Return the task's rendered name (`title`) and `notify`, as far as they can be rendered and are no secret."""
+    task = item.task
+    fields: dict[str, Any] = {}
+    if is_template(task.name) and not item.outcome.private:
+        with suppress(AuthorError, BlockingLookup):
+            fields["title"] = task.titled(str(without_blocking(item.base.resolve, task.name, repeatable=False)))
+    if task.notify and not never_changed(task):
+        with suppress(AuthorError, BlockingLookup):
+            fields["notify"] = without_blocking(notifications_of, item.templar(), task, repeatable=False)
+    if not fields or holds_secret(list(fields.values()), item.base.environment.secrets):
+        return {}
+    return {
+        "title": str.__str__(fields.get("title", "")),
+        "notify": tuple(map(str.__str__, fields.get("notify", ()))),
+    }
+
+
+def with_secrets_marked(
+    item: ItemRun, call: Call, finding: Finding, call_options: Mapping[str, Any], environment: Mapping[str, str]
+) -> Call:
+    """Return `call`, with the arguments and attributes marked that the ledger must encrypt.
+
+    `finding` is the call's outcome, which lists the module's `no_log` options. `environment` is that of the task.
+    """
+    task = item.task
+    declared_secrets = None  # only a built-in module is relied on to declare them all
+    is_built_in = bool(traits_of(task.resolved_action).name)
+    if is_built_in:
+        declared_secrets = (*call.secret, *finding.secret_options)
+    elif environment:
+        # A third-party module may find its server or credentials there, and a removal must repeat the call.
+        call = replace(call, args={**call.args, ENVIRONMENT: to_stored(environment)})
+    secrets = item.base.environment.secrets
+    secrecy = Secrecy(task.args, secrets, private=item.outcome.private, shows_diff=task.diff is not False)
+    sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
+    return secrecy.mark_secrets(call, declared_secrets, sent_files.get("src"))
