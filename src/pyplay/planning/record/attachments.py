@@ -43,12 +43,18 @@ class TaskReads(NamedTuple):
     """The variables and files that one task has read on one host. See `task_reads`.
 
     From these, a prune tells whether a resource was dropped on purpose, or because an input has gone missing.
+    Take this task:
+
+        - template: {src: "{{ flavor }}.j2", dest: "{{ conf_dir }}/{{ item }}"}
+          loop: "{{ sites }}"
+          when: manage_sites
 
     Attributes:
-        deciding: The reads that may be why it leaves a resource out: those of its loop, names and false conditions.
-        item_names: In a loop, the reads of the options that name the one resource of each item. They are not
-            `deciding`, since they cannot be why an item is missing.
-        options: The reads of the other options that may have a part in the name of a resource.
+        deciding: The reads that may be why the task leaves a resource out: `sites`, and `manage_sites` if it is false.
+            Without a loop, also the reads that name its resource.
+        item_names: In a loop, the reads that name each item's resource: `conf_dir`. They are not `deciding`, since they
+            cannot be why an item is missing.
+        options: The reads of the other options that may have a part in the name of a resource: `flavor`.
         conditions: The reads of all its conditions, each with the digest of the condition.
         false_conditions: The digests of the conditions that were false, for the task or for an item.
         item_keys: If the loop has a label, the keys that its items would have without it.

@@ -75,7 +75,8 @@ class CloudCall:
         self._scope = declaration.cloud_scope(self._args)
         self._present = not has_any_value(self._args, declaration.absent)  # false for `state: absent`
         self._wanted = self._table.wanted(self._args)  # the attributes that the arguments ask for
-        self._name_is_id = not self._table.result  # as for a bucket; such a module needs no check mode
+        # `result` is the path of the ids in the module's result. A bucket has none, since its name is its id.
+        self._name_is_id = not self._table.result  # such a module needs no check mode
         self._selected: list[str] = []  # the ids that the module is told
         self._before: dict[str, Any] = {}  # the descriptions from before the call, by id
         self._last_read: Finding | None = None
@@ -123,7 +124,8 @@ class CloudCall:
         """Return a digest of the account and region to which the call leads, or "" if the cloud does not tell."""
         answers: list[list[str]] = []
         for module, path in self._table.place.items():
-            result = (await self._send(module, self._table.connecting(self._args))).result
+            connection_args = self._table.connecting(self._args)  # the task's credentials, region and the like
+            result = (await self._send(module, connection_args)).result
             answers.append(sorted(set(texts_at(result, path))))
         return hashlib.sha256(ascii(answers).encode()).hexdigest()[:16] if all(answers) else ""
 
@@ -147,7 +149,8 @@ class CloudCall:
         if not ids:
             return {}
         table = self._table
-        self._last_read = await self._probe(table.read, table.reading(self._args, ids))
+        info_module, info_args = table.read, table.reading(self._args, ids)
+        self._last_read = await self._probe(info_module, info_args)
         descriptions = value_at(self._last_read.result, table.found)
         if not is_list(descriptions):
             return {}
@@ -183,7 +186,8 @@ class CloudCall:
     async def _predict_in_check_mode(self, gone: Sequence[_Entry]) -> Finding:
         """Let the module predict its call. `gone` has the entries of the recorded ids that no longer exist."""
         table = self._table
-        dry_run = await self._probe(self._module, table.selecting(self._args, self._selected))
+        args_with_ids = table.selecting(self._args, self._selected)
+        dry_run = await self._probe(self._module, args_with_ids)
         matched_ids = texts_at(dry_run.result, table.result)
         if not self._selected:  # the module has searched by itself, and may have found another task's resource
             taken_ids = (self._candidates or {}).get("taken", ())

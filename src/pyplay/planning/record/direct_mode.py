@@ -138,6 +138,9 @@ class _Identified(NamedTuple):
 class DirectAccess:
     """How direct calls reach `machine`. `task` and `host` supply the variables, but not the keywords.
 
+    `host` is the inventory host for which the calls are made, and `machine` is where they run. They differ if, for
+    example, a task of web1 has `delegate_to: db1`.
+
     A `route` holds variables such as `ansible_become`, which override those of the inventory. `identify` must come
     before any other use of a route.
     """
@@ -208,13 +211,16 @@ class DirectAccess:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
         remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
         connection, _become = await remote.route()
-        recorded_anchor = action["dialled"]  # a digest of the address and the way to it
-        if anchor_of(connection) == recorded_anchor:
+        recorded_route = action["dialled"]  # a digest of the address and the way to it
+        current_route = anchor_of(connection)
+        if current_route == recorded_route:
             return True
         # The address has changed. That is fine if the ledger knows the old one and the new one as the same machine.
         record = ledger.document(MACHINE, action["delegate"]).body
-        if recorded_anchor not in bindings_of(record):
+        known_routes = bindings_of(record)  # among them, a digest of every route by which it has answered
+        if recorded_route not in known_routes:
             return False
+        # The old address was this machine's. The new one must lead to it too, as its host key or route shows.
         return is_reached(record, machine_identity_of(await remote.reach(), {}))
 
     async def _is_same_owner(self, key: Key, claim: Claim, ledger: Ledger) -> bool:

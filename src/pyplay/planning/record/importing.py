@@ -44,6 +44,7 @@ def record_existing(
     `patterns` exclude. With `own`, they count as created by pyplay.
     """
     with closing(open_ledger(project)) as ledger:
+        # This only narrows the types. Both are None with `ledger = never`, which `open_ledger` has just refused.
         if plan.ledger is None or locks is None:
             return []
         return _record(project, ledger, plan, plan.ledger, locks, patterns=patterns, own=own)

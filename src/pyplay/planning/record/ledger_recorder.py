@@ -4,11 +4,10 @@ Workers attach their reports to task results (see `planning.record.ledger_view`)
 and written in batches, at the latest before the next task is sent.
 
 An apply has also written an *intent* before each change, in case it crashes. Once the result is recorded, the intent is
-*closed*, that is, deleted. If a call gets no answer, its intent stays for `recovery`.
+*closed*, that is, deleted. This module passes the news on to `intent_closing`, which decides that.
 
-A *scope* is the machine or service that has a resource. A *step* sums up what one task or loop item has done; it is
-*cut off* if its last call got no answer, and *detached* if it has left an async job running. An *identity* says which
-machine has answered under a host's name, and its *binding* is a digest of that (see `ledger.machines`).
+Results also say which machine has answered under a host's name. That *identity* is written before the reports, because
+the ledger accepts a report only if it knows its *binding*, a digest of the identity.
 """
 
 from __future__ import annotations
@@ -24,7 +23,6 @@ from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
-from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import notes_of, steps_of
 from pyplay.planning.record.routes import identity_key
 from pyplay.source.read_log import LOG, ReadLog
@@ -32,7 +30,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round, TaskResult
@@ -40,11 +38,11 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.ledger.claims import Report
     from pyplay.ledger.locks import Locks
-    from pyplay.ledger.model import ChangeRecord, Claim, Key
+    from pyplay.ledger.model import Claim, Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.ledger.writer import Writer
-    from pyplay.planning.model.steps import Step
     from pyplay.planning.record.attachments import LedgerNotes
+    from pyplay.planning.record.intent_closing import IntentCloser
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.read_records import Renewals
     from pyplay.playbook.model import Task
@@ -129,12 +127,7 @@ class LedgerRecorder(MachineTracker):
         # The identities that are not written yet: the first one under each name, and any further ones.
         self._first_identities: dict[str, Mapping[str, Any]] = {}
         self._later_identities: list[dict[str, Mapping[str, Any]]] = []
-        # What has happened since the last write. It decides which intents the next write closes.
-        self._ended: dict[tuple[str, str, str], Step] = {}  # the items that have ended, as `_item_of` names them
-        self._unstarted: set[tuple[str, ...]] = set()  # the items that their host is known not to start
-        self._intent_scopes: set[str] = set()  # the scopes in which those items have intents
-        self._finished_jobs: set[Key] = set()  # the resources whose async job has reported its change
-        self._disconnected: set[str] = set()  # the hosts of the items that lost their connection
+        self._closer: IntentCloser | None = None  # made on first use, since only an apply has intents
         self._last_write = time.monotonic()
         # By host and file: the digest of the content that a task has overwritten, and that task's name.
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
@@ -146,6 +139,14 @@ class LedgerRecorder(MachineTracker):
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
         self.awaited: dict[Key, Claim] = {}
+
+    @property
+    def _intents(self) -> IntentCloser:
+        if self._closer is None:
+            from pyplay.planning.record import intent_closing  # noqa: PLC0415
+
+            self._closer = intent_closing.IntentCloser(self._ledger, self._run)
+        return self._closer
 
     @cached_property
     def _writer(self) -> Writer:
@@ -181,27 +182,27 @@ class LedgerRecorder(MachineTracker):
             return
         for task in stopped:
             if task.state == "may still be running":
-                self._disconnected.add(task.host)
+                self._intents.disconnected.add(task.host)
             if task.begun is not None:
                 self._note_unstarted(task.host, task.task_id, task.begun)
-        self._intent_scopes.update(document.name for document in self._ledger.documents(INTENT))
+        self._intents.scopes.update(document.name for document in self._ledger.documents(INTENT))
 
     def _note_ended(self, result: TaskResult, notes: LedgerNotes) -> None:
         """Note how the items of a task with intents have ended."""
         steps = steps_of(result)
-        self._intent_scopes.update(notes.intent_scopes)
-        self._ended |= {(result.host, step.address, step.key): step for step in steps}
+        self._intents.scopes.update(notes.intent_scopes)
+        self._intents.ended |= {(result.host, step.address, step.key): step for step in steps}
         if result.halts:  # the host stops here, in the middle of its loop if it has one
             last_position = max(step.item for step in steps)
             self._note_unstarted(result.host, result.task_id, last_position + 1)
         if notes.disconnected:
-            self._disconnected.add(result.host)
-        if any(step.detached for step in steps):
-            self._expect_jobs(notes.intent_scopes)
+            self._intents.disconnected.add(result.host)
+        if any(step.detached for step in steps):  # `poll: 0`
+            self.awaited.update(self._intents.left_to_jobs(notes.intent_scopes))  # for a later `async_status`
 
     def _note_unstarted(self, host: str, task_id: int, position: int) -> None:
         """Note that the items from `position` on have not started. Those that were sent ahead have intents."""
-        self._unstarted.update((host, *item) for item in self.items_from(host, task_id, position))
+        self._intents.unstarted.update((host, *item) for item in self.items_from(host, task_id, position))
 
     def _queue_identity(self, name: str, identity: JsonObject) -> None:
         """Queue a new machine identity. Only the first one under a name can replace the recorded machine."""
@@ -214,19 +215,6 @@ class LedgerRecorder(MachineTracker):
         else:
             self._first_identities[name] = identity
 
-    def _expect_jobs(self, scopes: Sequence[str]) -> None:
-        """Remember the planned changes of async jobs, so that a later `async_status` task can confirm them."""
-        from pyplay.ledger.intents import read  # noqa: PLC0415  # only an apply has intents
-
-        for scope in scopes:
-            for intent in read(self._ledger, self._ledger.document(INTENT, scope)):
-                if (step := self._step_of(intent)) and step.detached and not step.cut_off:
-                    self.awaited[intent.entry.key] = intent.entry.claims[0]
-
-    def _step_of(self, intent: ChangeRecord) -> Step | None:
-        """Return the step of the item that wrote `intent`, if that item has ended since the last write."""
-        return self._ended.get(_item_of(intent)) if intent.entry.run == self._run else None
-
     def _queue_report(self, report: Report) -> None:
         job_claim = self.awaited.get(report.key)
         if job_claim and report.claim.module.endswith("async_status") and report.claim.may_speak_for(job_claim):
@@ -237,8 +225,8 @@ class LedgerRecorder(MachineTracker):
         if report.resource.changes:
             self.changed += 1
             if job_claim:
-                self._finished_jobs.add(report.key)
-                self._intent_scopes.add(report.key.scope)
+                self._intents.finished_jobs.add(report.key)
+                self._intents.scopes.add(report.key.scope)
             self._warn_if_undone(report)
 
     def _warn_if_undone(self, report: Report) -> None:
@@ -246,7 +234,8 @@ class LedgerRecorder(MachineTracker):
         from pyplay.ledger.writer import file_of  # noqa: PLC0415
 
         resource, overwritten = report.resource, self._overwritten[report.claim.host]
-        if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
+        manages_whole_file = report.key.kind == "path" and "content" in report.claim.watched
+        if manages_whole_file and resource.before:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
         elif (file := file_of(report)) and file in overwritten:
             old_digest, overwriting_task = overwritten[file]
@@ -283,61 +272,10 @@ class LedgerRecorder(MachineTracker):
         reports, self._pending_reports = self._pending_reports, []
         if reports:
             self._writer.write(reports)
-        if self._intent_scopes:
+        if self._closer is not None and self._closer.scopes:
             self.before_closing()
-            update(self._ledger, self._closing_batch)
-            self._ended.clear()
-            self._unstarted.clear()
-            self._intent_scopes.clear()
-            self._finished_jobs.clear()
-            self._disconnected.clear()
+            self._closer.close()
         self._last_write = time.monotonic()
-
-    def _closing_batch(self) -> Transaction:
-        """Return the transaction that leaves only the intents that are still open."""
-        from pyplay.ledger.intents import read, store  # noqa: PLC0415  # only an apply has intents
-
-        transaction = Transaction()
-        for scope in self._intent_scopes:
-            document = self._ledger.document(INTENT, scope)
-            stored = read(self._ledger, document)
-            if (still_open := list(self._still_open(stored))) != stored:
-                store(self._ledger, document, still_open, transaction)
-        return transaction
-
-    def _still_open(self, stored: Sequence[ChangeRecord]) -> Iterator[ChangeRecord]:
-        """Yield the intents whose outcome is unknown: the call is running, got no answer, or left a job behind."""
-        for intent in stored:
-            entry, step = intent.entry, self._step_of(intent)
-            if entry.run == self._run and self._is_obsolete(intent, step):
-                continue
-            if step is None:  # there is no news of its item
-                yield intent
-            elif step.cut_off:  # the change may be half made
-                yield replace(intent, entry=replace(entry, tainted=True))
-            elif step.detached and not any(call.failed for call in step.calls):  # a job is making the change
-                yield replace(intent, entry=replace(entry, pending=True))
-
-    def _is_obsolete(self, intent: ChangeRecord, step: Step | None) -> bool:
-        """Whether an intent of this run is closed even without an answer to its own call."""
-        entry = intent.entry
-        if entry.key in self._finished_jobs and (entry.pending or step):
-            return True  # `async_status` has reported the job's change
-        has_answer = entry.pending or (step is not None and not step.cut_off)
-        if has_answer:
-            return False
-        if not entry.tainted and _item_of(intent) in self._unstarted:
-            return True
-        # The call may never have arrived. If somebody then creates the resource by hand, recovery would take it for
-        # pyplay's, and `destroy` would remove it.
-        creates_resource = intent.before is None
-        return creates_resource and entry.claims[0].host in self._disconnected
-
-
-def _item_of(intent: ChangeRecord) -> tuple[str, str, str]:
-    """Return the host, address and key of the item that wrote `intent`."""
-    claim = intent.entry.claims[0]
-    return claim.host, claim.address, claim.item
 
 
 class _CombinedObserver(ForwardingObserver):

@@ -18,39 +18,41 @@ from collections import defaultdict
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError, BecomeError
+from pyplay.diagnostics.errors import BecomeError
 from pyplay.ledger import intents
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.drift import contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.machines import is_proven, may_use
-from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.record.examine import Terms, examine, place_of
 from pyplay.planning.record.protocol import IDS, observing_call
+from pyplay.planning.record.repeated_calls import (
+    ONLY_A_PLAN,
+    SECRET,
+    WOULD_CHANGE,
+    Prober,
+    calls_to_repeat,
+    may_change_without_drift,
+    needs_repair,
+    repair_in,
+)
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import DirectAccess
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.planning.record.repeated_calls import Probe
 
-    _Probe = Mapping[ResourceId, Resource] | str  # the resources of a repeated call, or why there are none
-    _Probes = dict[tuple[str, str], _Probe]  # a cache, by module and digest of the arguments
-    _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted
 
-SECRET = "secret"  # noqa: S105  # a reason, not a password
-_WOULD_CHANGE = "its task would change it"
-_ONLY_A_PLAN = "only a plan can tell whether its task would change it"
 _NOT_REPORTED = "its module does not report it"
 _OTHER_MACHINE = "another machine has reported it"
 
@@ -78,7 +80,7 @@ class MachineState:
 
     def has_missed(self, key: Key) -> bool:
         """Whether a resource was not read, although its kind can be read without a playbook."""
-        return key not in self.observed and self.unprobed.get(key) not in (_ONLY_A_PLAN, _NOT_REPORTED)
+        return key not in self.observed and self.unprobed.get(key) not in (ONLY_A_PLAN, _NOT_REPORTED)
 
 
 def deciding_claim(entry: LedgerEntry, stack: str | None) -> Claim | None:
@@ -118,7 +120,7 @@ class StateReader:
             if claim.module == DATA:
                 answer.observed[entry.key] = None
             elif claim.implied and not self.of_intents:
-                answer.unprobed[entry.key] = _ONLY_A_PLAN
+                answer.unprobed[entry.key] = ONLY_A_PLAN
             elif entry.is_named and not claim.unreadable:  # neither is encrypted with another key
                 by_route[dumps(claim.route)][entry.key] = claim
                 entries[entry.key] = entry
@@ -126,8 +128,8 @@ class StateReader:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
             try:
-                probes: _Probes = {}
-                await self._observe(connect, claims, probes, answer)
+                prober = Prober(self.ledger, connect)
+                await self._observe(connect, claims, prober, answer)
                 if self.of_intents:
                     continue
                 for key in claims:
@@ -135,7 +137,7 @@ class StateReader:
                     if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
                         answer.observed[key] = None
                         continue
-                    await self._repeat_calls(connect, entries[key], probes, answer)
+                    await self._repeat_calls(entries[key], prober, answer)
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
@@ -166,7 +168,7 @@ class StateReader:
     def _requirements_claim(self, entry: LedgerEntry) -> Claim | None:
         """Return the claim of a pip task that names no package, as with `requirements`."""
         for claim in entry.claims:
-            names_nothing = claim.implied and not claim.along
+            names_nothing = claim.implied and not claim.along  # `along` has what the task did name
             if short_name(claim.module) == "pip" and names_nothing and self.stack in (None, claim.stack):
                 return claim
         return None
@@ -176,7 +178,7 @@ class StateReader:
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
     async def _observe(
-        self, connect: DirectAccess, claims: Mapping[Key, Claim], probes: _Probes, answer: MachineState
+        self, connect: DirectAccess, claims: Mapping[Key, Claim], prober: Prober, answer: MachineState
     ) -> None:
         """Add the state of the resources of `claims`, which all have the same route, to `answer`."""
         route = next(iter(claims.values())).route
@@ -193,7 +195,7 @@ class StateReader:
         # The rest, such as those in a cloud, need their own modules.
         for key, claim in claims.items():
             if key not in answer.observed:
-                _add_probe_result(key, await self._probe_once(connect, claim, probes), answer)
+                _add_probe_result(key, await prober.probe(claim), answer)
                 is_absent = key in answer.observed and answer.observed[key] is None
                 if is_absent and await self._was_made_elsewhere(connect, key, claim):
                     del answer.observed[key]
@@ -208,9 +210,7 @@ class StateReader:
         remote, args = connect.again(claim.route, args, check_mode=True)
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 
-    async def _repeat_calls(
-        self, connect: DirectAccess, entry: LedgerEntry, probes: _Probes, answer: MachineState
-    ) -> None:
+    async def _repeat_calls(self, entry: LedgerEntry, prober: Prober, answer: MachineState) -> None:
         """Correct `answer` where the attributes of `entry` show more, or less, than its tasks would repair."""
         key, deciding = entry.key, deciding_claim(entry, None)
         if deciding is None or key not in answer.observed or key in answer.unmet:
@@ -222,7 +222,7 @@ class StateReader:
         # The attributes differ, but the task may be content with them.
         if drifted := drifted_attributes(entry, own_attributes(answer.observed[key])):
             if self._has_last_word(deciding, key, drifted, is_only_call=len(calls) == 1):
-                probe = await self._probe_once(connect, deciding, probes)
+                probe = await prober.probe(deciding)
                 if not isinstance(probe, str) and key.id in probe and not probe[key.id].changes:
                     answer.observed[key] = entry.attributes
             return
@@ -230,13 +230,13 @@ class StateReader:
         # The attributes are as they were applied, but a task may still find something to repair.
         if conflict := self._conflict_of_stacks(entry):
             answer.unprobed[key] = conflict
-        for claim, args in _calls_to_repeat(entry, calls, deciding):
-            probe = await self._probe_once(connect, claim, probes)
+        for claim, args in calls_to_repeat(entry, calls, deciding):
+            probe = await prober.probe(claim)
             if isinstance(probe, str):
                 answer.unprobed[key] = probe
-            elif repair := _repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding):
-                if _may_change_without_drift(claim, args):
-                    answer.unprobed[key] = _ONLY_A_PLAN
+            elif repair := repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding):
+                if may_change_without_drift(claim, args):
+                    answer.unprobed[key] = ONLY_A_PLAN
                 else:
                     answer.unmet[key] = repair
 
@@ -262,57 +262,8 @@ class StateReader:
                 return f"{' and '.join(sorted(contents))} last wrote different content to it"
         return ""
 
-    async def _probe_once(self, connect: DirectAccess, claim: Claim, probes: _Probes) -> _Probe:
-        """Like `_probe`, but a call that has several resources is repeated only once."""
-        call = claim.module, claim.arguments
-        if call not in probes:
-            probes[call] = await self._probe(connect, claim)
-        return probes[call]
 
-    async def _probe(self, connect: DirectAccess, claim: Claim) -> _Probe:
-        """Repeat the call of `claim` in check mode.
-
-        Return its resources, or a string that says why that is impossible.
-        """
-        args = self.ledger.arguments(claim.arguments)
-        if args is None:
-            return SECRET
-        remote, args = connect.again(claim.route, args, check_mode=True)
-        try:
-            finding = await examine(remote, claim.module, args, Terms())
-        except AuthorError:
-            return f"module {claim.module} not found; specify its directory with -M"
-        if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
-            if str(finding.result.get("msg")).startswith("Local modifications exist"):
-                return f"it has local modifications, so {claim.module} fails"
-            return f"{claim.module} fails without its playbook"
-        if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
-            return _ONLY_A_PLAN  # such as the `archive` of git
-        return {resource.id: resource for resource in reversed(finding.resources)}
-
-
-def _calls_to_repeat(
-    entry: LedgerEntry, calls: _RecordedCalls, deciding: Claim
-) -> Iterator[tuple[Claim, ModuleOptions]]:
-    """Yield the `calls` that manage more than the attributes of `entry` show, such as `file` with `recurse`."""
-    exists = entry.attributes is not None
-    for claim, args in calls:
-        has_same_route = (claim.machine, claim.route) == (deciding.machine, deciding.route)
-        is_undone_by_later_task = claim.present != exists
-        if args is None or not has_same_route or is_undone_by_later_task:
-            continue
-        ignored = claim.lifecycle.get("ignore_changes")
-        ignores_all = is_list(ignored) and "all" in ignored
-        if not ignores_all and not traits_of(claim.module).is_observed(args):
-            yield claim, args
-
-
-def _may_change_without_drift(claim: Claim, args: ModuleOptions) -> bool:
-    """Whether the repeated call may report a change that needs no repair: an ignored one, or a new time stamp."""
-    return bool(claim.lifecycle.get("ignore_changes")) or args.get("state") == "touch" or "now" in args.values()
-
-
-def _add_probe_result(key: Key, probe: _Probe, answer: MachineState) -> None:
+def _add_probe_result(key: Key, probe: Probe, answer: MachineState) -> None:
     """Add to `answer` what a repeated call has found out about `key`, or why it has found out nothing."""
     if isinstance(probe, str):
         answer.unprobed[key] = probe
@@ -321,13 +272,8 @@ def _add_probe_result(key: Key, probe: _Probe, answer: MachineState) -> None:
     else:
         resource = probe[key.id]
         answer.observed[key] = resource.before
-        if _needs_repair(resource):
-            answer.unmet[key] = _WOULD_CHANGE
-
-
-def _needs_repair(resource: Resource) -> bool:
-    """Whether `resource` would change, and has no wanted value that moves by itself, as with `state: latest`."""
-    return resource.changes and not resource.moving
+        if needs_repair(resource):
+            answer.unmet[key] = WOULD_CHANGE
 
 
 def _without_unrequested(
@@ -339,32 +285,3 @@ def _without_unrequested(
         return observed
     unset = {name for name in kind_of(key.kind).on_request if all(args.get(name) is None for args in readable)}
     return {name: value for name, value in observed.items() if name not in unset}
-
-
-def _repair_in(
-    probe: Mapping[ResourceId, Resource],
-    entry: LedgerEntry,
-    claim: Claim,
-    args: ModuleOptions,
-    recorded: Collection[Key],
-    *,
-    decides: bool,
-) -> str:
-    """Describe what the repeated call of `claim` would change, or return "".
-
-    Only the claim that `decides` has a say on the attributes of `entry`, since it may override the others.
-    The resources in `recorded` are reported under their own entries.
-    """
-    resource = probe.get(entry.key.id)
-    if resource is not None and _needs_repair(resource):
-        keeps_attributes = resource.before == resource.after
-        if decides or keeps_attributes:
-            return "its task would change it, or files below it" if args.get("recurse") else _WOULD_CHANGE
-    changing = [each for each in probe.values() if each.changes]
-    is_reported_elsewhere = any(Key(entry.key.scope, *each.id) in recorded for each in changing if not each.implied)
-    if not changing or is_reported_elsewhere:
-        return ""
-    first, *others = changing
-    name = "a resource" if claim.secret or entry.is_hidden else " ".join(first.id)
-    repair = f"its task would {first.change.value} {name}"
-    return f"{repair} and {len(others)} more" if others else repair

@@ -1,0 +1,125 @@
+"""Repeat a recorded module call in check mode, and tell from it whether a resource has drifted.
+
+Comparing attributes is not always enough. After `file: recurse=true owner=app`, the directory may be as recorded while
+a file below it has another owner. Only the module can tell, so its call is repeated. That is a *probe*.
+
+The ledger has an *entry* for each resource, with a *claim* for each task that manages it. A claim holds the task's
+module call, and its *route*: how it connected, and as which user. The last task's claim is the *deciding* one.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.model import Key
+from pyplay.planning.record.examine import Terms, examine
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import is_list
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.record.direct_mode import DirectAccess
+    from pyplay.source.shapes import ModuleOptions
+
+    Probe = Mapping[ResourceId, Resource] | str  # the resources of a repeated call, or why there are none
+    _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted
+
+# The phrases that a drift report shows for a resource.
+SECRET = "secret"  # noqa: S105  # a reason, not a password
+WOULD_CHANGE = "its task would change it"
+ONLY_A_PLAN = "only a plan can tell whether its task would change it"
+
+
+class Prober:
+    """Repeats calls that `ledger` records, through `connect`. Use one for each route, since it caches the outcomes."""
+
+    def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
+        self._ledger, self._connect = ledger, connect
+        self._probes: dict[tuple[str, str], Probe] = {}  # by module and digest of the arguments
+
+    async def probe(self, claim: Claim) -> Probe:
+        """Repeat the call of `claim` in check mode. Return its resources, or a string that says why that is impossible.
+
+        A call that has several resources, such as a list of packages, is repeated only once.
+        """
+        call = claim.module, claim.arguments
+        if call not in self._probes:
+            self._probes[call] = await self._repeat(claim)
+        return self._probes[call]
+
+    async def _repeat(self, claim: Claim) -> Probe:
+        args = self._ledger.arguments(claim.arguments)
+        if args is None:
+            return SECRET
+        remote, args = self._connect.again(claim.route, args, check_mode=True)
+        try:
+            finding = await examine(remote, claim.module, args, Terms())
+        except AuthorError:
+            return f"module {claim.module} not found; specify its directory with -M"
+        if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
+            if str(finding.result.get("msg")).startswith("Local modifications exist"):
+                return f"it has local modifications, so {claim.module} fails"
+            return f"{claim.module} fails without its playbook"
+        if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
+            return ONLY_A_PLAN  # such as the `archive` of git
+        return {resource.id: resource for resource in reversed(finding.resources)}
+
+
+def calls_to_repeat(
+    entry: LedgerEntry, calls: _RecordedCalls, deciding: Claim
+) -> Iterator[tuple[Claim, ModuleOptions]]:
+    """Yield the `calls` that manage more than the attributes of `entry` show, such as `file` with `recurse`."""
+    exists = entry.attributes is not None
+    for claim, args in calls:
+        has_same_route = (claim.machine, claim.route) == (deciding.machine, deciding.route)
+        is_undone_by_later_task = claim.present != exists
+        if args is None or not has_same_route or is_undone_by_later_task:
+            continue
+        ignored = claim.lifecycle.get("ignore_changes")
+        ignores_all = is_list(ignored) and "all" in ignored
+        if not ignores_all and not traits_of(claim.module).is_observed(args):
+            yield claim, args
+
+
+def may_change_without_drift(claim: Claim, args: ModuleOptions) -> bool:
+    """Whether the repeated call may report a change that needs no repair: an ignored one, or a new time stamp."""
+    return bool(claim.lifecycle.get("ignore_changes")) or args.get("state") == "touch" or "now" in args.values()
+
+
+def needs_repair(resource: Resource) -> bool:
+    """Whether `resource` would change, and has no wanted value that moves by itself, as with `state: latest`."""
+    return resource.changes and not resource.moving
+
+
+def repair_in(
+    probe: Mapping[ResourceId, Resource],
+    entry: LedgerEntry,
+    claim: Claim,
+    args: ModuleOptions,
+    recorded: Collection[Key],
+    *,
+    decides: bool,
+) -> str:
+    """Describe what the repeated call of `claim` would change, or return "".
+
+    Only the claim that `decides` has a say on the attributes of `entry`, since it may override the others.
+    The resources in `recorded` are reported under their own entries.
+    """
+    resource = probe.get(entry.key.id)
+    if resource is not None and needs_repair(resource):
+        keeps_attributes = resource.before == resource.after
+        if decides or keeps_attributes:
+            return "its task would change it, or files below it" if args.get("recurse") else WOULD_CHANGE
+    changing = [each for each in probe.values() if each.changes]
+    is_reported_elsewhere = any(Key(entry.key.scope, *each.id) in recorded for each in changing if not each.implied)
+    if not changing or is_reported_elsewhere:
+        return ""
+    first, *others = changing
+    name = "a resource" if claim.secret or entry.is_hidden else " ".join(first.id)
+    repair = f"its task would {first.change.value} {name}"
+    return f"{repair} and {len(others)} more" if others else repair
