@@ -163,11 +163,54 @@ class ActionTraits:
         return f"{self.collection}.{self.name}"
 
     @property
+    def is_third_party(self) -> bool:
+        """Whether the action has no row, as with most modules from users and collections. Little is known of it."""
+        return not self.name
+
+    @property
+    def runs_command(self) -> bool:
+        """Whether the action runs a command line: `command`, `shell`, `raw`, `script` or `expect`."""
+        return self.text == "command"
+
+    @property
+    def is_command_or_shell(self) -> bool:
+        """Whether the action is `command` or `shell`, which share one module."""
+        return self.ahead == "command"
+
+    @property
+    def is_copy_or_template(self) -> bool:
+        """Whether the action is `copy` or `template`, which share one module."""
+        return self.ahead == "copy"
+
+    @property
+    def gathers_facts(self) -> bool:
+        """Whether the action is `setup` or `gather_facts`, or a plugin that overrides one."""
+        return self.shown == "facts"
+
+    @property
+    def is_set_fact(self) -> bool:
+        """Whether the action is `set_fact`, or a plugin that overrides it."""
+        return self.layer == "set_facts"
+
+    @property
+    def is_include_vars(self) -> bool:
+        """Whether the action is `include_vars`, or a plugin that overrides it."""
+        return self.layer == "include_vars"
+
+    @property
+    def returns_host_facts(self) -> bool:
+        """Whether the `ansible_facts` of a result are stored as facts of the host, and not as plain variables."""
+        return self.layer == "facts"
+
+    @property
+    def is_include_or_meta(self) -> bool:
+        """Whether the action includes or imports tasks, or is `meta`. It then decides which tasks follow."""
+        return self.statement
+
+    @property
     def may_manage(self) -> bool:
         """Whether the action can manage resources, such as files or packages. Commands and read-only actions cannot."""
-        return self.contacts_host and not (
-            self.statement or self.reads or self.text == "command" or self.shown == "facts"
-        )
+        return self.contacts_host and not (self.statement or self.reads or self.runs_command or self.gathers_facts)
 
     @property
     def may_run_in_background(self) -> bool:

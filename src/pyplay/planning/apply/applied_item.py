@@ -191,8 +191,8 @@ class AppliedItem:
             return False  # it can act without a call to the host
         if all(status.state is CallState.NOT_STARTED for status in item.sent):
             return True  # as after a wrong password for the vault, the login or become
-        # "Not changed" is no evidence if it comes from a third-party module, which has no `name`, or from `uri`.
-        tells_of_changes = action_traits.may_manage and action_traits.name not in ("", "uri")
+        # "Not changed" is no evidence if it comes from a third-party module or from `uri`.
+        tells_of_changes = action_traits.may_manage and not action_traits.is_third_party and action_traits.name != "uri"
         return tells_of_changes and answer is not None and not (answer.get("changed") or answer.get("failed"))
 
     async def _compare_result(self, proceed: RunAttempts, attempts: int) -> Result:
@@ -455,7 +455,7 @@ class AppliedItem:
         if planned.changed or self._apply_options.strict or not edits_part_of_file:
             return False
         actions = (step for step in self._earlier_steps() if step.verdict is Verdict.ACTION)
-        return any(traits_of(step.action).text == "command" for step in actions)
+        return any(traits_of(step.action).runs_command for step in actions)
 
     def _earlier_steps(self) -> Iterator[Step]:
         return takewhile(lambda step: step is not self._planned_step, self._approvals.host(self._item.host).steps)

@@ -117,8 +117,7 @@ class Applier(Observer):
         """Whether there is evidence that `task` has changed nothing on `host`, although it has not answered."""
         traits, address = traits_of(task.resolved_action), stable_address(task.address)
         steps = [step for step in self._approvals.host(host).steps if stable_address(step.address) == address]
-        is_builtin = bool(traits.name)
-        if not is_builtin or traits.writes_here or task.lifecycle or any(step.replacement for step in steps):
+        if traits.is_third_party or traits.writes_here or task.lifecycle or any(step.replacement for step in steps):
             return False  # it can act outside its own calls to the host
         if (host, task.id) in self._unsent:
             return True
@@ -339,7 +338,7 @@ def _rehearsed(templar: Templar, task: Task, view: View) -> ConditionResult:
 def _only_reads(task: Task) -> bool:
     """Whether `task` changes nothing on a host. `changed_when: false` alone is no proof of that."""
     traits = traits_of(task.resolved_action)
-    if traits.text == "command":
+    if traits.runs_command:
         return task.check_mode is False and task.changed_when == (False,)
     writes_on_controller = traits.reads and traits.writes_here  # as `fetch` does
     return traits.waits or not (traits.may_manage or writes_on_controller)

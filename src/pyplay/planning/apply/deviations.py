@@ -236,7 +236,7 @@ class DeviationCheck:
             yield f"its delegate {both_values(old.delegate, new.delegate, mask) if mask else _DIFFERS}"
         if not (old.args and new.args):
             return
-        if self._traits.statement and self._is_other_item(to_stored(old.variables), to_stored(new.variables)):
+        if self._traits.is_include_or_meta and self._is_other_item(to_stored(old.variables), to_stored(new.variables)):
             yield f"the item {_DIFFERS}"
         planned, now = to_stored(old.args), to_stored(new.args)
         for name in differences(planned, now):

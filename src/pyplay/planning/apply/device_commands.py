@@ -87,7 +87,7 @@ class DeviceCheck:
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action behind the gate. Raises HaltError if the gate has stopped it."""
-        if not self.steps or traits_of(call.task.resolved_action).name:  # only built-in modules have a name
+        if not self.steps or not traits_of(call.task.resolved_action).is_third_party:
             return await proceed(call)
         device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]

@@ -112,6 +112,6 @@ def may_write_anywhere(step: Step) -> bool:
     """Whether `step` may write to files that the plan does not list, as a command or a stopping service does."""
     return (
         step.verdict in (Verdict.ACTION, Verdict.UNDECIDED)
-        or traits_of(step.action).text == "command"
+        or traits_of(step.action).runs_command
         or any(resource.changes and resource.id.kind not in ("path", "part") for resource in step.resources)
     )

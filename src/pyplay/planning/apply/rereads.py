@@ -349,7 +349,7 @@ def reread_of(
         planned = completed(step.answer, fresh) | {"failed": step.verdict is Verdict.FAILURE}
         if task.changed_when:
             planned["changed"] = fresh["changed"]
-        stored = pinned(planned, fresh) if traits.name else fresh  # only built-in modules have known volatile values
+        stored = fresh if traits.is_third_party else pinned(planned, fresh)  # its volatile values are not known
     elif step.result is not None:  # from check mode, so only the keys that both results have are compared
         common = completed({key: value for key, value in step.result.items() if key in fresh}, fresh)
         planned = fresh | common | {"changed": fresh["changed"], "failed": fresh["failed"]}
@@ -363,8 +363,8 @@ def reread_of(
         host=str.__str__(host),
         variable="",
         differences=(),
-        is_command=step.answer is not None and traits.text == "command",
-        is_builtin=bool(traits.name),
+        is_command=step.answer is not None and traits.runs_command,
+        is_builtin=not traits.is_third_party,
         is_hidden=private or task.diff is False,
         only_reads=step.answer is not None,
     )

@@ -120,9 +120,9 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
 def _variables_of_skipped(task: Task) -> Iterator[str]:
     """Yield the variables that `task` could have set. The apply skipped it, but the plan may have run it."""
     traits = traits_of(task.resolved_action)
-    if traits.layer == "set_facts":
+    if traits.is_set_fact:
         yield from task.args
-    elif traits.statement or traits.layer == "include_vars":  # a statement is an include, an import or `meta`
+    elif traits.is_include_or_meta or traits.is_include_vars:
         yield ANY_VARIABLE
 
 

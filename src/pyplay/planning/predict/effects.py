@@ -62,14 +62,14 @@ class Effects:
 
     def add_possible(self, args: ModuleOptions) -> None:
         """Add the worst-case effect that the task may have when it runs with the arguments `args`."""
-        builtin = traits_of(self.task.resolved_action).name
+        action = traits_of(self.task.resolved_action)
         # It writes on the controller, not on its host.
-        if builtin == "fetch":
+        if action.name == "fetch":
             dest = args.get("dest")
             tree = os.path.normpath(os.path.join(self.basedir, dest)) if isinstance(dest, str) else ""  # noqa: PTH118  # plain text
             self.journal.add(CONTROLLER, Effect(task=self.task.label, paths=(tree + "/",)))
             return
         self.journal.add(self.machine, traits.possible_effect(self.task, args))
         # It may be a cloud module. A host that cannot be reached now may then exist by the time of its play.
-        if self.machine == CONTROLLER and not builtin:
+        if self.machine == CONTROLLER and action.is_third_party:
             self.mark(CONTROLLER, PROVISIONS)

@@ -201,7 +201,7 @@ class ExpectedItem:
         if self._probe.unknown_content is not None and not (step.replacement or step.recreated):
             return None  # it was probed with a placeholder text, and the real one may be what the file has
         if answer.get("skipped"):  # it has no check mode
-            is_command = traits_of(step.action).text == "command"
+            is_command = traits_of(step.action).runs_command
             return Preview(changes=True if is_command else None)
         return Preview(answer, changes=True)
 
@@ -300,7 +300,7 @@ class ExpectedItem:
         running = [each for each in self._outcomes if each.runs is not False]
         if not running:
             return before
-        if traits_of(self._task.resolved_action).shown == "facts":  # gathering them again would give the same now
+        if traits_of(self._task.resolved_action).gathers_facts:  # gathering them again would give the same now
             fact_path = self._task.args.get("fact_path")
             changed = facts_changed_by(self._probe.forecast.expected, str(fact_path or ""))
             is_changed = name.removeprefix("ansible_") in changed

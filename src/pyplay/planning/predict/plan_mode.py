@@ -118,7 +118,7 @@ def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> b
     if ledger_view is None or not contacts_host(task):
         return bool(task.lifecycle)
     # A delegated task or a third-party module may manage resources elsewhere, whose taints are not looked up here.
-    may_change_other_scope = task.delegate_to or not traits_of(task.resolved_action).name
+    may_change_other_scope = task.delegate_to or traits_of(task.resolved_action).is_third_party
     return bool(
         asks_for_replacement(task)
         or ledger_view.to_replace

@@ -233,7 +233,7 @@ class PlannedItem:
             # Read the file anyway, so that only the variables in it become unknown.
             self._answer = result = await self._read_variables_file()
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or {})
-        is_command_or_shell = traits_of(self._item.task.resolved_action).ahead == "command"
+        is_command_or_shell = traits_of(self._item.task.resolved_action).is_command_or_shell
         if is_command_or_shell and traits.never_changed(self._item.task):
             self._safe_arguments()  # the command line decides whether the plan runs it
         result, final = await self._item.attempt()
@@ -261,15 +261,15 @@ class PlannedItem:
         task, action = self._item.task, traits_of(self._item.task.resolved_action)
         unknown = Unknown(uncertainty.reason, uncertainty.decided_by)
         args = self._safe_arguments()
-        is_set_fact = action.layer == "set_facts"
+        is_set_fact = action.is_set_fact
         if is_set_fact and not any(is_template(name) or name.startswith("_") for name in task.args):
             names = {name: None for name in task.args if name != "cacheable"}
         # An include that is not loaded, or variables whose names are unknown, may change any later task.
-        open_ended = names is None and (action.statement or action.layer in ("set_facts", "include_vars"))
+        open_ended = names is None and (action.is_include_or_meta or action.layer in ("set_facts", "include_vars"))
         affects_later_tasks = open_ended or action.regroups
         harmless = not affects_later_tasks and (not contacts_host(task) or self._is_harmless(args))
 
-        gathers_facts = action.shown == "facts"
+        gathers_facts = action.gathers_facts
         if gathers_facts:
             self._set_unknown(altered_facts(self._item.base.scope.get("ansible_facts"), self._probe.forecast), unknown)
         self._set_unknown([*(names or ()), *traits.fact_names(task, args)], unknown)
@@ -283,7 +283,7 @@ class PlannedItem:
             self._planned = replace(self._planned, open_ended=True)
         if action.regroups:
             self._effects.mark(CONTROLLER, REGROUPS)
-        elif gathers_facts or not action.name:  # a third-party module may return any fact
+        elif gathers_facts or action.is_third_party:  # a third-party module may return any fact
             self._effects.mark(variables_of(self._item.host), NEW_FACTS)
         if not uncertainty.contingent:  # the forecast leaves out what happens only after a failure, as in `rescue`
             if harmless:
@@ -449,7 +449,7 @@ class PlannedItem:
                 self._planned = replace(step, result=to_stored(answer))
             return answer
         unknown = self._shape.after(step, args, answer, could_run=not self._probe.forecast.first)
-        if not traits_of(self._item.task.resolved_action).name:  # a third-party module may return any fact
+        if traits_of(self._item.task.resolved_action).is_third_party:  # a third-party module may return any fact
             self._effects.mark(variables_of(self._item.host), NEW_FACTS)
         self._set_unknown(fact_names_in(answer), unknown.derived())
         return {PREDICTED_RESULT_KEY: unknown}
@@ -475,7 +475,7 @@ class PlannedItem:
     def _conclude_read(self, args: ModuleOptions, answer: dict[str, Any], cause: str) -> dict[str, Any]:
         """Create the step of an item that only reads. `cause` names an earlier task that may change what it reads."""
         facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
-        gathers_facts = traits_of(self._item.task.resolved_action).shown == "facts"
+        gathers_facts = traits_of(self._item.task.resolved_action).gathers_facts
         if gathers_facts and facts:  # only the facts that earlier tasks may change become unknown
             answer["ansible_facts"] = predicted_facts(facts, self._probe.forecast, str(args.get("fact_path") or ""))
             if cause:

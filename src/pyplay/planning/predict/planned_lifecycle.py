@@ -178,7 +178,7 @@ class PlannedLifecycle:
     def _possible_events(self) -> Mapping[str, Unknown]:
         """Return every event that the task may cause, each mapped to an `Unknown`."""
         state = (self._item.arguments or self._item.task.args).get("state")
-        is_third_party = not traits_of(self._item.task.resolved_action).name
+        is_third_party = traits_of(self._item.task.resolved_action).is_third_party
         if isinstance(state, Unknown) or is_template(state) or is_third_party:
             events = ("create", "update", "destroy")
         elif state in ABSENT_STATES:

@@ -105,14 +105,14 @@ class ResultShape:
             return True
         if not step.harmless:
             return None if answer.get("skipped") else True  # a module without check mode is skipped
-        builtin_name = traits_of(self.task.resolved_action).name
-        if not builtin_name and not traits.is_harmless(self.task, args):
+        action = traits_of(self.task.resolved_action)
+        if action.is_third_party and not traits.is_harmless(self.task, args):
             return None  # it is declared as read-only, which does not say what it reports
-        return builtin_name == "tempfile"
+        return action.name == "tempfile"
 
     @property
     def _is_command(self) -> bool:
-        return traits_of(self.task.resolved_action).text == "command"
+        return traits_of(self.task.resolved_action).runs_command
 
 
 def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:

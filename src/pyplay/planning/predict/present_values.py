@@ -69,7 +69,7 @@ def present_result(
     if preview.changes:
         members["changed"] = True
     members = _after_conditions(predicted.derived(members=members), shape, templar, unknown) or members
-    if traits_of(task.resolved_action).ahead == "command":  # `command` or `shell`
+    if traits_of(task.resolved_action).is_command_or_shell:
         return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Doubt.INVENTED))
     return predicted.derived(members=members, present=Present(answer, Doubt.OUTDATED) if answer else None)
 
@@ -97,7 +97,7 @@ def value_before(item: ItemRun, name: str) -> Present | None:
     """Return the present value of the variable or fact `name`, which `item` is about to make unknown."""
     scope = item.templar().scope
     value = scope.get(name)
-    if traits_of(item.task.resolved_action).layer == "facts" and is_map(facts := scope.get("ansible_facts")):
+    if traits_of(item.task.resolved_action).returns_host_facts and is_map(facts := scope.get("ansible_facts")):
         value = facts.get(name.removeprefix("ansible_"), value)
     if isinstance(value, Unknown):
         return value.present

@@ -99,8 +99,7 @@ class Previewer:
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
             if traits.always_runs(task, args) or _restarts(args):
                 return Preview(changes=True)
-            is_command_or_shell = action.ahead == "command"
-            if runs and is_command_or_shell and unknown_in(args) is None and self._can_ask():
+            if runs and action.is_command_or_shell and unknown_in(args) is None and self._can_ask():
                 return await self._check(templar, args)  # it has `creates` or `removes`
             if self._may_check(templar, args, runs=runs):
                 return await self._check(templar, args)
@@ -115,8 +114,7 @@ class Previewer:
     async def _read(self, templar: Templar, args: ModuleOptions, *, check_mode: bool) -> Result | None:
         """Run a task that only reads. Return None if it cannot run, or if its answer would be of no use."""
         task, action = self._task, traits_of(self._task.resolved_action)
-        gathers_facts = action.shown == "facts"
-        if task.async_seconds or action.waits or gathers_facts or traits.is_temporary(task, args):
+        if task.async_seconds or action.waits or action.gathers_facts or traits.is_temporary(task, args):
             return None
         if unknown_in(args) is not None or not self._can_ask() or is_read_outdated(task, args, self._probe.forecast):
             return None
@@ -173,7 +171,7 @@ class Previewer:
         self._item.context.quota_of(self._item.host).keep(cost_of_keeping(resources))
         diffs = content_diffs(answer.get("diff")) if diff else ()
         changes = bool(answer.get("changed")) or any(each.changes for each in resources)
-        if not (resources or diffs or action.name):  # a third-party module that only says `changed`
+        if action.is_third_party and not (resources or diffs):  # it only says `changed`
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
         if unknown_content is not None:
@@ -197,9 +195,9 @@ class Previewer:
 def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> bool:
     """Whether the plan expects a change to something that `task` names or is known to read."""
     action = traits_of(task.resolved_action)
-    if not action.name:  # what a third-party module reads is unknown, so only its arguments can tell
+    if action.is_third_party:  # what a third-party module reads is unknown, so only its arguments can tell
         return any(forecast.expected.writes(f"{path}/") for path in traits.paths_in(args))
-    if action.text == "command":
+    if action.runs_command:
         line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv"))
         if forecast.expected.changes_named(set(_NAME_IN_COMMAND.findall(line))):
             return True
@@ -227,5 +225,5 @@ def _reaches_further(task: Task, args: ModuleOptions) -> bool:
     """Whether a preview of `task` would run third-party code, or ask a server."""
     action = traits_of(task.resolved_action)
     names_url = not (action.exact_check or action.whole_file) and "://" in str(args)
-    is_third_party = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
-    return is_third_party or action.moving_source or names_url  # a moving source is a URL, a git branch or the like
+    is_other_collection = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
+    return is_other_collection or action.moving_source or names_url  # a moving source is a URL or a git branch, say

@@ -181,7 +181,7 @@ class ItemProbe:
         self.unsure |= finding.unsure
         if changing := tuple(each for each in finding.resources if each.changes):
             self._own_forecast.add(Effect(task=self._item.task.label, resources=changing))
-        is_third_party = not traits_of(self._item.task.resolved_action).name
+        is_third_party = traits_of(self._item.task.resolved_action).is_third_party
         if is_third_party:  # an action plugin's call may depend on changes that its earlier calls have only predicted
             self.unsure |= any(module_call.changed for module_call in self.recorder.calls)
         return finding
@@ -202,7 +202,7 @@ class ItemProbe:
         """Run the action. A file with partly unknown content is probed with the known part."""
         if unknown_in(call.args.get("validate")) is not None:  # check mode does not validate
             call = replace(call, args={name: value for name, value in call.args.items() if name != "validate"})
-        is_third_party = not traits_of(call.task.resolved_action).name
+        is_third_party = traits_of(call.task.resolved_action).is_third_party
         if is_third_party and await cast("TaskRemote", call.remote).device():
             return await self._run_on_device(call)
         answer, self.unknown_content = await run_with_known_content(call)
@@ -262,7 +262,7 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
 
     If only the content of a file is unknown, its known part is used. That `Unknown` is then returned, too.
     """
-    writes_text = traits_of(call.task.resolved_action).ahead == "copy"  # `copy` or `template`
+    writes_text = traits_of(call.task.resolved_action).is_copy_or_template
     content = unknown_in(call.args)
     if content is not None:
         required_args = {**call.args, "content": None} if writes_text else call.args

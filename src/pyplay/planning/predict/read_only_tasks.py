@@ -113,8 +113,7 @@ def _undeclared_reads(line: str, tasks: Collection[Task], settings: Settings) ->
 def _can_be_declared(task: Task) -> bool:
     """Whether a declaration can be true of `task`. Without a name, it would cover every command of the role."""
     action = traits_of(task.resolved_action)
-    is_command, is_third_party = action.text == "command", not action.name
-    return bool(task.name) and (is_command or is_third_party or action.name == "uri")
+    return bool(task.name) and (action.runs_command or action.is_third_party or action.name == "uri")
 
 
 def _names_of(task: Task) -> set[str]:
