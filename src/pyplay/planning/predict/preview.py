@@ -25,7 +25,7 @@ from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.predict.probed_item import run_with_known_content
 from pyplay.planning.predict.probes import content_diffs, without_known_content
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
-from pyplay.planning.predict.undecided import can_ask_host, extra_call, tolerating_errors
+from pyplay.planning.predict.undecided_probes import can_ask_host, extra_call, tolerating_errors
 from pyplay.planning.record import traits
 from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.examine import Terms, examine

@@ -1,0 +1,123 @@
+"""What planning has found out about one task or loop item so far, and the ways to pass that on to later tasks.
+
+`planned_item` starts the draft. `probed_step` fills it in if the item could run in check mode, and `undecided_step` if
+it could not. Later tasks learn of the item through their variables, and through the *forecast*, which holds what the
+tasks planned so far will change.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model.forecast import (
+    UNSEEN,
+)
+from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
+from pyplay.planning.predict.effects import Effects
+from pyplay.planning.predict.forecast_log import variables_of
+from pyplay.planning.predict.predicted_results import (
+    ResultShape,
+)
+from pyplay.planning.predict.present_values import value_before
+from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
+from pyplay.planning.record import traits
+from pyplay.planning.record.recording import contacts_host
+from pyplay.source.blocking import BlockingLookup, without_blocking
+from pyplay.tasks.arguments import render_arguments
+from pyplay.tasks.facts import facts_as_variables
+from pyplay.tasks.keywords import lenient_flag
+
+if TYPE_CHECKING:
+    from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.templating.unknowns.value import Unknown
+
+
+class ItemDraft:
+    """The unfinished plan of the item that `probe` runs in check mode. If `guarded`, a `rescue` handles its failure.
+
+    Attributes:
+        step: The item's entry in the plan. A skipped item has none, and neither has a `debug` of known values.
+        answer: What the action has returned, if it was called.
+        cause: The name of an earlier task that may make that answer wrong, or "".
+        unknown_variables: The variables that the item sets to values that only the apply will know.
+    """
+
+    def __init__(self, probe: ItemProbe, *, guarded: bool) -> None:
+        self.probe, self.recorder, self.item = probe, probe.recorder, probe.recorder.item
+        self._guarded = guarded
+        self.step: Step | None = None
+        self.answer: Result | None = None
+        self.cause = ""
+        self.unknown_variables: dict[str, Unknown] = {}
+
+    @property
+    def effects(self) -> Effects:
+        """Adds what the task will change to the forecast, against which later tasks are planned."""
+        return Effects(self.probe.journal, self.item.task, self.probe.machine(), self.item.play.basedir)
+
+    @property
+    def shape(self) -> ResultShape:
+        """The builder of the task's predicted results."""
+        task = self.item.task
+        continues = (
+            self._guarded or task.failed_when or lenient_flag(self.item.templar(), task.ignore_errors, "ignore_errors")
+        )
+        return ResultShape(task=task, survives=bool(continues), detached=self.recorder.detached)
+
+    @property
+    def is_unknown_loop(self) -> bool:
+        """Whether this one item stands for a whole loop, whose real items are not known yet."""
+        return self.recorder.position == WHOLE_TASK
+
+    def new_step(self, verdict: Verdict, **fields: Any) -> Step:
+        """Return a step for the item, with the module calls that have been recorded for it."""
+        self.probe.machine()  # the forecast log must know the location of every machine that has a step
+        return self.recorder.step(verdict, **fields)
+
+    def is_harmless(self, args: ModuleOptions) -> bool:
+        """Whether running the task counts as no change, as for a command with `changed_when: false`."""
+        return traits.is_harmless(self.item.task, args) or is_declared(self.item.task, self.item.context.settings)
+
+    def try_rendering_arguments(self) -> None:
+        """Set `item.arguments`, before it is known whether the item runs.
+
+        They stay None if they cannot be rendered, or if they need a lookup that may have side effects.
+        """
+        if self.item.arguments is None and not self.is_unknown_loop:
+            with suppress(AuthorError, BlockingLookup):
+                self.item.arguments = without_blocking(
+                    render_arguments, self.item.task, self.item.templar(), self.item.context.names, repeatable=False
+                )
+
+    def mark_unseen(self, args: ModuleOptions) -> None:
+        """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read.
+
+        `shell: make > /tmp/log` with `changed_when: false` counts as harmless, yet a later `cat /tmp/log` needs it.
+        """
+        task = self.item.task
+        if contacts_host(task) and not (
+            traits.is_read(task)
+            or traits.is_temporary(task, args)
+            or is_reading_command(task, args)
+            or is_declared(task, self.item.context.settings)
+        ):
+            self.effects.mark(self.probe.machine(), UNSEEN)
+
+    def mark_variables(self, mark: str) -> None:
+        """Tell later tasks that the host may get variables or facts of unknown names, so an undefined one may exist."""
+        self.effects.mark(variables_of(self.item.host), mark)
+
+    def set_unknown(self, names: list[str], unknown: Unknown) -> None:
+        """Set each of the variables `names` to `unknown`, as if the task had returned them as facts."""
+        if names:
+            item = self.item
+            # Each remembers its old value, since the item's `when` may read it when `expectation` evaluates that again.
+            facts = {name: unknown.derived(defined=unknown.defined, present=value_before(item, name)) for name in names}
+            self.unknown_variables.update(facts)
+            # Later tasks read the store, and the later items of this loop read the overlay.
+            item.loop_state.store.take({"ansible_facts": facts}, item.task, item.host)
+            variables = facts_as_variables(facts, item.task, item.templar(), lambda: item.base.scope, injects=True)
+            item.loop_state.overlay.update(variables)

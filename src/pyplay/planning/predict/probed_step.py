@@ -1,0 +1,138 @@
+"""Make the step of an item from its *probe*, the run of its action in check mode, and predict its result.
+
+A probe sees the host before any earlier task has run. Say that it finds `/etc/app.conf` right, but that an earlier task
+installs a package, which may replace the file. That task is then the *cause* for which the step is not *settled*. The
+step loses the values that may be out of date, and later tasks get an `Unknown` in place of the probe's answer.
+
+`probes.judge` has already found the verdict and the cause. An unknown result is returned under `PREDICTED_RESULT_KEY`,
+from where it reaches the task's `register` variable.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.planning.model.forecast import (
+    NEW_FACTS,
+)
+from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.values import to_stored
+from pyplay.planning.predict.predicted_results import (
+    PREDICTED_RESULT_KEY,
+    fact_names_in,
+    predicted_facts,
+)
+from pyplay.planning.predict.probes import (
+    Judgement,
+    content_diffs,
+    overwriting_task,
+    recreated,
+    without_known_content,
+    without_stale_values,
+)
+from pyplay.planning.record import traits
+from pyplay.planning.record.recording import uses_result
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.blocking import refuse_ahead
+from pyplay.source.shapes import is_map
+from pyplay.startup.dataclass import replace
+from pyplay.tasks.predictions import LACKS
+from pyplay.templating.unknowns.value import Unknown
+
+if TYPE_CHECKING:
+    from pyplay.planning.predict.item_draft import ItemDraft
+    from pyplay.source.shapes import ModuleOptions, Result
+
+
+def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
+    """Create the item's step from the probe's `answer`, record its effects, and return the item's result."""
+    refuse_ahead()  # an item that was started early gives up here and runs in its turn, so effects stay in order
+    verdict, cause = judgement.verdict, judgement.cause
+    draft.answer, draft.cause = answer, cause
+    if verdict is Verdict.UNDECIDED:  # `refuse` raises an error, on which the caller leaves the item to the apply
+        Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
+    if verdict is Verdict.FAILURE:
+        return _conclude_failure(draft, answer, judgement)
+    if verdict is Verdict.READ:
+        return _conclude_read(draft, args, answer, cause)
+
+    reason = _drop_unknown_values(draft, cause)
+    # An ACTION runs with effects that are not known, like a command.
+    if answer.get("skipped") and verdict is Verdict.ACTION:  # it has no check mode, so the apply has nothing to compare
+        draft.recorder.calls.clear()
+    harmless = verdict is Verdict.ACTION and draft.is_harmless(args)
+    draft.step = step = draft.new_step(
+        verdict, settled=not reason, reason=reason, harmless=harmless, diffs=content_diffs(answer.get("diff"))
+    )
+    # A file that looks right now must still be written, if an earlier task removes its directory.
+    if cause and (gone := recreated(step.resources, draft.probe.forecast)):
+        draft.step = step = replace(step, verdict=Verdict.CHANGE, recreated=gone)
+    if harmless:
+        draft.mark_unseen(args)
+    else:
+        draft.effects.add_planned(step, args)
+    return _result_of(draft, step, verdict, args, answer)
+
+
+def _conclude_failure(draft: ItemDraft, answer: Result, judgement: Judgement) -> Result:
+    """Create the step of an item that the real run would fail, too, and return its result."""
+    failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
+    # If it fails for lack of something, such as a user, the apply checks that this is still missing.
+    lacks = {LACKS: list(judgement.lacks)} if judgement.lacks else {}
+    draft.step = draft.new_step(Verdict.FAILURE, reason=judgement.problem, answer=to_stored(failure | lacks))
+    return failure
+
+
+def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptions, answer: Result) -> Result:
+    """Return the result that later tasks see. The probe's `answer` holds only if there is surely nothing to do."""
+    leaves_job_running = draft.recorder.detached  # with `poll: 0`, the real result only names the job
+    if verdict is Verdict.NONE and step.settled and not leaves_job_running:
+        if uses_result(draft.item.task) or fact_names_in(answer):  # `apply --no-refresh` reuses it
+            draft.step = replace(step, result=to_stored(answer))
+        return answer
+    first_changing_task = draft.probe.forecast.first
+    unknown = draft.shape.after(step, args, answer, could_run=not first_changing_task)
+    if traits_of(draft.item.task.resolved_action).is_third_party:  # it may return any fact
+        draft.mark_variables(NEW_FACTS)
+    draft.set_unknown(fact_names_in(answer), unknown.derived())
+    return {PREDICTED_RESULT_KEY: unknown}
+
+
+def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
+    """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
+    probe, recorder = draft.probe, draft.recorder
+    if probe.unknown_content is None:
+        probe.unknown_content = probe.stale_source()  # an earlier task may write its `src` on the controller
+    if probe.unknown_content is not None:
+        recorder.map_resources(without_known_content)
+    if cause:
+        recorder.map_resources(partial(without_stale_values, forecast=probe.forecast, unsure=probe.unsure))
+    if probe.unknown_content is not None:
+        return probe.unknown_content.reason
+    if writer := overwriting_task(recorder.resources, probe.forecast):
+        conflict = "it writes the whole file, so the two tasks may undo each other's changes in every run"
+        return f"what '{writer}' does: {conflict}"
+    if probe.unsure and cause == draft.item.task.label:
+        return "what the task itself does first, such as refreshing package lists"
+    return f"what '{cause}' does" if cause else ""
+
+
+def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any], cause: str) -> dict[str, Any]:
+    """Create the step of an item that only reads. `cause` names an earlier task that may change what it reads."""
+    facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
+    gathers_facts = traits_of(draft.item.task.resolved_action).gathers_facts
+    if gathers_facts and facts:  # only the facts that earlier tasks may change become unknown
+        answer["ansible_facts"] = predicted_facts(facts, draft.probe.forecast, str(args.get("fact_path") or ""))
+        if cause:
+            draft.mark_variables(NEW_FACTS)
+    elif cause:  # as for a `stat` of a file that an earlier task writes: the whole result is unknown
+        draft.step = draft.new_step(Verdict.READ, settled=False, reason=f"what '{cause}' does", calls=())
+        # A `stat` never reports a change. For a command with `check_mode: false`, that is unknown (None).
+        changed = None if draft.probe.is_read_only_run else False
+        unknown = draft.shape.unknown(f"what '{draft.item.task.label}' reads after '{cause}'", changed=changed)
+        names = fact_names_in(answer)
+        draft.set_unknown([*names, *traits.fact_names(draft.item.task, args)], unknown.derived(defined=True))
+        return {PREDICTED_RESULT_KEY: unknown}
+    draft.step = draft.new_step(Verdict.READ, answer=to_stored(answer), calls=())
+    return answer
