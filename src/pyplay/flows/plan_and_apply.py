@@ -209,8 +209,8 @@ def carry_out(
 
     If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
     """
-    from pyplay.planning.apply.applied_item import ApplyOptions  # noqa: PLC0415
     from pyplay.planning.apply.applying import apply_plan  # noqa: PLC0415
+    from pyplay.planning.apply.task_checks import ApplyOptions  # noqa: PLC0415
 
     options = ApplyOptions(
         strict=request.strict,

@@ -16,9 +16,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.outcome import without_internal_keys
-from pyplay.planning.apply.applied_item import AppliedItem, ApplyOptions, TaskChecks
+from pyplay.planning.apply.applied_item import AppliedItem
+from pyplay.planning.apply.changed_reads import ReadTrail
 from pyplay.planning.apply.deviations import DeviationCheck
-from pyplay.planning.apply.rereads import ReadTrail, registered_versions
+from pyplay.planning.apply.rereads import registered_versions
+from pyplay.planning.apply.task_checks import ApplyOptions, TaskChecks
 from pyplay.planning.lifecycle.item import ItemRules
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.attachments import Attachments, notes_of, steps_of

@@ -20,8 +20,8 @@ from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.context import Observer
 from pyplay.ledger.resources.model import Change
+from pyplay.planning.apply.changed_reads import ReadTrail, explanation, flipped, source_of
 from pyplay.planning.apply.first_check import FirstCheck
-from pyplay.planning.apply.rereads import ReadTrail, explanation, flipped, source_of
 from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.apply.unshown_changes import unshown_changes
 from pyplay.planning.model.approvals import Approvals

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.contract.messages import Round
-    from pyplay.planning.apply.applied_item import ApplyOptions
+    from pyplay.planning.apply.task_checks import ApplyOptions
     from pyplay.planning.model.steps import Plan
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.apply.applied_item import ApplyOptions
+    from pyplay.planning.apply.task_checks import ApplyOptions
     from pyplay.planning.model.removals import Removal
     from pyplay.run.console import Console
     from pyplay.run.project import Project

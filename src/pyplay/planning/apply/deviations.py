@@ -22,7 +22,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, TypeVar
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.planning.apply.rereads import both_values, flipped, relevant, source_of
+from pyplay.planning.apply.changed_reads import both_values, flipped, relevant, source_of
 from pyplay.planning.model.steps import WHOLE_TASK
 from pyplay.planning.model.values import differences, is_known, to_stored
 from pyplay.planning.record.recording import contacts_host, replay_key_name
@@ -42,7 +42,7 @@ from pyplay.variables.versions import Versions
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from pyplay.planning.apply.rereads import ChangedRead, ReadTrail
+    from pyplay.planning.apply.changed_reads import ChangedRead, ReadTrail
     from pyplay.planning.model.approvals import Approvals
     from pyplay.source.shapes import ModuleOptions, Variables
     from pyplay.tasks.task_run import TaskRun

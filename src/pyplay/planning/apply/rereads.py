@@ -1,8 +1,8 @@
-"""Compare what a task reads during an apply with what it read in the plan, and put the differences into words.
+"""Compare what a task reads during an apply with what it read in the plan, and keep both.
 
 An apply gathers facts and runs `stat` again, because a plan does not freeze the host. If a result differs, its
-variables keep both values, and `deviations` checks whether that changes a later task. If so, the user is told which
-read was the cause: `read by 'Look': found.stat.exists was false in the plan, but is now true`.
+variables keep both values, and `deviations` checks whether that changes a later task. If so, `changed_reads` tells the
+user which read was the cause.
 
 Some values are *volatile*: they differ at every read, like `ansible_date_time`. A file that contains one could never
 match its plan. So they are *pinned*: arguments see the planned value, and only conditions see the fresh one.
@@ -13,31 +13,24 @@ the fresh one with its volatile values pinned.
 
 from __future__ import annotations
 
-import base64
-import json
 import re
-from contextlib import suppress
-from itertools import islice
-from os.path import commonprefix
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.outcome import without_internal_keys
+from pyplay.planning.apply.changed_reads import ChangedRead, differences_of, identity_of
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.values import Pending
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
-from pyplay.variables.read_watch import watched
 from pyplay.variables.versions import ABSENT, Versions
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping
 
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Task
     from pyplay.source.shapes import Result, ResultView
-    from pyplay.templating.templar import Templar
-    from pyplay.variables.store import Store
 
 _SPACE = r"(size_available|(block|inode)_(available|used))"
 _VOLATILE = re.compile(
@@ -53,44 +46,6 @@ _BOOKKEEPING = re.compile(
     r"_ansible_.*|discovered_.*|.*exception|.*_when_result|attempts|deprecations|diff|invocation|warnings"
 )
 """Matches the keys of a result that say how the task ran, and not what it found."""
-
-_IDENTIFYING_KEYS = ("path", "mount")  # of the members of a list, such as the files that `find` returns
-_MAX_PATH = 200
-_MAX_DIFFERENCES, _MAX_SHOWN, _WIDTH = 50, 4, 120  # kept per read, lines in a message, characters per value
-
-
-class Difference(NamedTuple):
-    """One value that differs. `path` leads to it from its variable. `planned` and `now` are masked and shortened."""
-
-    path: str
-    planned: str
-    now: str
-    is_volatile: bool
-
-
-class ChangedRead(NamedTuple):
-    """A task whose result in the apply differs from its result in the plan.
-
-    Attributes:
-        task: The task's name.
-        host: The host for which it ran.
-        variable: The variable that holds the result, such as `r.results[1]`.
-        differences: The first few values that differ.
-        is_command: Whether the task is a command that the plan ran.
-        is_builtin: Whether its module is built in, so that its volatile values are known.
-        is_hidden: Whether messages must not show its values.
-        only_reads: False for a task that manages a resource and found nothing to change. Its planned result comes from
-            check mode, so it may differ in ways that mean nothing.
-    """
-
-    task: str
-    host: str
-    variable: str
-    differences: tuple[Difference, ...]
-    is_command: bool
-    is_builtin: bool
-    is_hidden: bool
-    only_reads: bool
 
 
 def completed(planned: Mapping[str, Any], now: Mapping[str, Any]) -> dict[str, Any]:
@@ -123,10 +78,10 @@ def pinned(planned: Any, now: Any, path: str = "") -> Any:
             for key, value in now.items()
         }
     if is_list(planned) and is_list(now):
-        by_identity = {_identity(member): member for member in planned if _identity(member)}
+        by_identity = {identity_of(member): member for member in planned if identity_of(member)}
         members: list[Any] = []
         for index, member in enumerate(now):
-            planned_member = by_identity.get(_identity(member), member)  # a new member has nothing to pin
+            planned_member = by_identity.get(identity_of(member), member)  # a new member has nothing to pin
             members.append(pinned(planned_member, member, f"{path}[{index}]"))
         return members
     return now
@@ -134,173 +89,6 @@ def pinned(planned: Any, now: Any, path: str = "") -> Any:
 
 def _join(path: str, key: str) -> str:
     return f"{path}.{key}" if path else key
-
-
-def _identity(member: Any) -> str:
-    """Return the value by which a member of a list is recognized in another read, such as its path, or ""."""
-    if is_map(member):
-        for key in _IDENTIFYING_KEYS:
-            if key in member:
-                return str(member[key])
-    return ""
-
-
-def differences_of(
-    planned: object, stored: object, fresh: object, mask: Callable[[str], str]
-) -> tuple[Difference, ...]:
-    """Return how a result or a fact differs from the plan. `stored` is `fresh` with its volatile values pinned."""
-
-    def between(first: object, second: object, *, is_volatile: bool) -> Iterator[Difference]:
-        for path, old, new in islice(_differing(first, second, ""), _MAX_DIFFERENCES):
-            old_text, new_text = _shown(old, new, mask)
-            yield Difference(path[:_MAX_PATH], old_text, new_text, is_volatile)
-
-    return (*between(planned, stored, is_volatile=False), *between(stored, fresh, is_volatile=True))
-
-
-def _differing(planned: Any, now: Any, path: str) -> Iterator[tuple[str, Any, Any]]:
-    """Yield the path and both values of each innermost difference. Keys that only one side has come last."""
-    if planned == now:
-        return
-    if is_map(planned) and is_map(now):
-        for key in planned:
-            if key not in now or key in ("stdout_lines", "stderr_lines"):  # these repeat `stdout` and `stderr`
-                continue
-            old, new = planned[key], now[key]
-            if key == "content" and now.get("encoding") == "base64":  # as `slurp` returns it
-                old, new = _decoded(old), _decoded(new)
-            yield from _differing(old, new, f"{path}.{key}")
-        for key in sorted(planned.keys() ^ now.keys()):
-            yield f"{path}.{key}", planned.get(key), now.get(key)
-    elif is_list(planned) and is_list(now) and list(map(_identity, planned)) == list(map(_identity, now)):
-        for index, (old, new) in enumerate(zip(planned, now, strict=True)):
-            yield from _differing(old, new, f"{path}[{index}]")
-    elif is_list(planned) and is_list(now):  # the lists have other members, so show just their names
-        yield path, [_identity(each) or each for each in planned], [_identity(each) or each for each in now]
-    else:
-        yield path, planned, now
-
-
-def _decoded(content: Any) -> Any:
-    with suppress(TypeError, ValueError):
-        return base64.b64decode(content).decode()
-    return content
-
-
-def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str]:
-    """Return both values as masked JSON. Long values are cut to where the difference begins and ends."""
-    old, new = _masked_json(planned, mask), _masked_json(now, mask)
-    prefix_length = len(commonprefix((old, new)))  # noqa: RUF071  # texts, not paths
-    start = max(0, prefix_length - _WIDTH // 2) if max(len(old), len(new)) > _WIDTH else 0
-
-    suffix_length = len(commonprefix((old[prefix_length:][::-1], new[prefix_length:][::-1])))  # noqa: RUF071
-
-    def cut(text: str) -> str:
-        end = max(start + _WIDTH, len(text) - suffix_length)
-        shown = text[start:end]
-        if len(shown) > _WIDTH * 3 // 2:
-            shown = f"{shown[:_WIDTH]}…{shown[-_WIDTH // 2 :]}"
-        return ("…" if start else "") + shown + ("…" if text[end:] else "")
-
-    return cut(old), cut(new)
-
-
-def _masked_json(value: Any, mask: Callable[[str], str]) -> str:
-    if isinstance(value, str):
-        value = mask(value)  # before JSON's escapes can make a secret unrecognizable
-    return mask(json.dumps(value, ensure_ascii=False, default=_as_null))
-
-
-def _as_null(_value: object) -> None:
-    """Show a fact that the host did not report as null."""
-
-
-def both_values(planned: object, now: object, mask: Callable[[str], str]) -> str:
-    """Return a phrase such as `was 1 in the plan, but is now 2`."""
-    return "was {} in the plan, but is now {}".format(*_shown(planned, now, mask))
-
-
-def flipped(condition: object, *, holds_now: bool) -> str:
-    """Return a line that says that `condition` no longer has its planned value."""
-    return f"its condition `{condition}` {both_values(not holds_now, holds_now, str)}"
-
-
-def source_of(task: Task) -> str:
-    """Return the text of the templates that decide whether and how `task` runs."""
-    return f"{task.when} {task.loop} {task.delegate_to} {task.args} {task.vars}"
-
-
-class ReadTrail:
-    """Finds the changed reads on which the templates of one task depend. `store` holds the run's variables."""
-
-    def __init__(self, store: Store) -> None:
-        self._store = store
-        self._names: dict[tuple[str, str], None] = {}  # an ordered set of the (host, variable) pairs that were read
-
-    def watching(self, base: Templar) -> Templar:
-        """Return a templar like `base` whose reads count."""
-        return watched(base, lambda host, name: self._names.setdefault((host, name)))
-
-    def reads(self, *, volatile: bool = True) -> list[ChangedRead]:
-        """Return the changed reads behind the variables so far. Those that are only `volatile` can be left out."""
-        reads: list[ChangedRead] = []
-        for host in dict.fromkeys(host for host, _ in self._names):
-            for variable in self._store.versions(host):
-                is_read_as_fact = variable.layer == "facts" and (host, "ansible_facts") in self._names
-                if is_read_as_fact or (host, variable.name) in self._names:
-                    reads += variable.reads
-        return [read for read in dict.fromkeys(reads) if volatile or not _is_only_volatile(read)]
-
-
-def _is_only_volatile(read: ChangedRead) -> bool:
-    return all(difference.is_volatile for difference in read.differences)
-
-
-def relevant(reads: Sequence[ChangedRead], source: str) -> Sequence[ChangedRead]:
-    """Return `reads` with only the differences whose key the text `source` mentions, if it mentions any."""
-    words = {_last_key(word).removesuffix("_lines") for word in re.findall(r"\w+", source)}
-    narrowed: list[ChangedRead] = []
-    for read in reads:
-        mentioned = tuple(each for each in read.differences if _last_key(read.variable + each.path) in words)
-        if mentioned:
-            narrowed.append(read._replace(differences=mentioned))
-    return narrowed or reads
-
-
-def _without_volatile(read: ChangedRead) -> ChangedRead:
-    return read._replace(differences=tuple(each for each in read.differences if not each.is_volatile))
-
-
-def explanation(reads: Iterable[ChangedRead], host: str, source: str, *, volatile: bool, hidden: bool) -> list[str]:
-    """Return lines that name the `reads` and both values of their most relevant differences.
-
-    `source` is the text of the task that stops on `host`: the values that it mentions are the relevant ones. `volatile`
-    says whether volatile values count. `hidden` hides all values.
-    """
-    if not volatile:
-        reads = map(_without_volatile, reads)
-    pairs = [(read, difference) for read in relevant(list(reads), source) for difference in read.differences]
-    shown = sorted(pairs, key=lambda pair: pair[1].is_volatile)[:_MAX_SHOWN]  # volatile differences come last
-    lines: list[str] = []
-    for read, difference in shown:
-        where = "" if read.host == host else f" on {read.host}"
-        if hidden or read.is_hidden:
-            what = f"{read.variable} has changed (values hidden)"
-        else:
-            what = f"{read.variable}{difference.path} was {difference.planned} in the plan, but is now {difference.now}"
-        lines.append(f"read by '{read.task}'{where}: {what}")
-    lines += [
-        f"if the output of '{read.task}' changes every time, remove its `check_mode: false`: plans then leave the "
-        "result unknown"
-        for read, _ in shown
-        if read.is_command
-    ]
-    return list(dict.fromkeys(lines))
-
-
-def _last_key(path: str) -> str:
-    """Return the last key of `path` without its index and `ansible_` prefix: `mounts` for `r.ansible_mounts[0]`."""
-    return path.rpartition(".")[2].partition("[")[0].removeprefix("ansible_")
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,0 +1,174 @@
+"""Send each module call of an item together with its planned call, so that the host can compare the two.
+
+The plan may say that a `copy` takes `/etc/motd` from content A to B. The host looks before it writes. If it finds C, it
+changes nothing and reports a *contradiction*, which stops the host. Most items make one call, but copying a tree makes
+one for each path. A call that the plan does not have is sent without a comparison.
+"""
+
+from __future__ import annotations
+
+from itertools import takewhile
+from typing import TYPE_CHECKING, Any
+
+from pyplay.planning.apply.intents import IntentWriter
+from pyplay.planning.apply.observations import inventory_of, may_write_anywhere
+from pyplay.planning.apply.task_checks import TaskChecks, contradiction
+from pyplay.planning.model.steps import Call, Step, Verdict
+from pyplay.planning.record.examine import Finding, Terms, examine
+from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, has_same_state
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.blocking import refuse_ahead
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.item_outcome import HaltError
+    from pyplay.tasks.parts import RemoteCall, SendCall
+
+
+class AppliedCalls:
+    """The module calls of the item of `recorder`, which collects them for the ledger.
+
+    Attributes:
+        step: The item's entry in the plan, once `expect` has been called.
+        settled: Whether the state before a change must match the plan. It need not if an earlier task may have
+            affected it; then only the known values of the outcome must match.
+        is_in_ledger: Whether the ledger already has `step`. None until a call has gone as planned.
+    """
+
+    def __init__(self, recorder: ItemRecorder, checks: TaskChecks) -> None:
+        self._recorder, self._item, self._checks = recorder, recorder.item, checks
+        self._approvals, self._apply_options = checks.approvals, checks.options
+        self._intents = IntentWriter(recorder)  # tells the ledger of a change beforehand, in case of a crash
+        self.step: Step | None = None
+        self.settled = True
+        self.is_in_ledger: bool | None = None
+        self._planned_calls: dict[tuple[str, str], Call] = {}  # those not made yet, by `_call_key`
+        self._last_planned_call: Call | None = None
+        self._halt: HaltError | None = None
+
+    def expect(self, step: Step) -> None:
+        """Compare the coming calls with those of `step`. Each planned call is used at most once."""
+        self.step = step
+        self._planned_calls = {_call_key(each.module, each.args): each for each in step.calls}
+
+    async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
+        """Make a call and record it, unless it went as planned and the ledger already has its step."""
+        finding = await self._recorder.send(call, self._examine)
+        step, ledger_view = self.step, self._recorder.ledger_view
+        if step and ledger_view and finding.is_as_approved and self.is_in_ledger is None:
+            host = str.__str__(self._item.host)
+            self.is_in_ledger = self._has_identity_of(step) and ledger_view.is_recorded(host, step)
+        if not (finding.is_as_approved and self.is_in_ledger):
+            self._recorder.record(call, finding)
+        return finding.result
+
+    def _has_identity_of(self, step: Step) -> bool:
+        """Whether this is the same task and loop item as in `step`, and reaches the same machine in the same way."""
+        claimant = self._recorder.claimant
+        actual = self._item.task.address, claimant.key(), claimant.route, claimant.machine
+        planned = step.address, step.key, step.route, step.scope or self._item.host
+        return actual == planned
+
+    async def _examine(self, call: RemoteCall) -> Finding:
+        """Send `call` along with its planned call. Raises HaltError if the host finds a contradiction."""
+        # Another call has found a contradiction. Calls can overlap, because the files of a tree are copied
+        # concurrently.
+        if self._halt is not None:
+            raise self._halt
+        # A template file may turn out to use a variable that the plan could not know. The task then runs unchecked.
+        if self._checks.exemption.granted:
+            self._planned_calls.clear()
+        approved = self._planned_calls.pop(_call_key(call.name, call.args), None)
+        # An async job reports a contradiction in a later status call.
+        self._last_planned_call = approved or self._last_planned_call
+        if approved and self.step:
+            await self._intents.announce_planned(call, self.step, approved, self._planned_calls.values())
+        else:
+            await self._intents.announce_unplanned(call)
+        brief = approved is not None and self._is_expected_unchanged(approved, call.args)
+        terms = Terms(
+            job=self._recorder.job,
+            approved=approved,
+            settled=self.settled,
+            allow_newer=self._apply_options.allow_newer,
+            brief=brief,
+            inventories=self._inventories(approved) if approved is not None and approved.changed else None,
+        )
+        finding = await examine(call.remote, call.name, call.args, terms, **call.options)
+        # Ask again in check mode, without the plan. If there is nothing to change, the contradiction is dropped.
+        if finding.contradicted and approved is not None and self._may_find_other_lines(approved):
+            refuse_ahead()  # an item that was started early gives up here, and runs in its turn
+            remote = self._item.context.remote(self._recorder.probe_request())
+            recheck = await examine(remote, call.name, call.args, Terms(), **call.options)
+            if not recheck.result.get("changed") and not recheck.result.get("failed"):
+                finding = recheck
+        if finding.contradicted:
+            self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
+            raise self._halt
+        return finding
+
+    def _may_find_other_lines(self, planned: Call) -> bool:
+        """Whether the call only has to leave its lines as they are, in a file that an earlier command may have edited.
+
+        A command with `changed_when: false` leaves later steps settled, but may write. That must not stop a task which
+        still has nothing to change.
+        """
+        edits_part_of_file = any(resource.id.kind == "part" for resource in planned.resources)
+        if planned.changed or self._apply_options.strict or not edits_part_of_file:
+            return False
+        actions = (step for step in self._earlier_steps() if step.verdict is Verdict.ACTION)
+        return any(traits_of(step.action).runs_command for step in actions)
+
+    def _earlier_steps(self) -> Iterator[Step]:
+        return takewhile(lambda step: step is not self.step, self._approvals.host(self._item.host).steps)
+
+    def _inventories(self, planned: Call) -> dict[ResourceId, Mapping[str, Any]]:
+        """Return what the directories held that the call removes, unless an earlier task may have added to them."""
+        is_settled = self.settled and self.step is not None and self.step.settled
+        if not is_settled:
+            return {}
+        inventories: dict[ResourceId, Mapping[str, Any]] = {}
+        for resource in planned.resources:
+            if inventory := inventory_of(resource, self._apply_options.planned_at):
+                inventories[resource.id] = inventory
+        # If an earlier step may have edited the files, only their names must match. `first_check` has compared their
+        # versions before that step ran.
+        if inventories and any(map(may_write_anywhere, self._earlier_steps())):
+            return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
+        return inventories
+
+    def _is_expected_unchanged(self, planned: Call, args: ModuleOptions) -> bool:
+        """Whether the host may just confirm the plan for this call, instead of listing its resources.
+
+        That requires a settled step that changes nothing. The call must have exactly the planned arguments.
+        """
+        step, task = self.step, self._item.task
+        if step is None or step.verdict is not Verdict.NONE or not step.settled:
+            return False
+        if task.async_seconds or task.lifecycle or step.lifecycle or self._recorder.is_check_mode:
+            return False
+        return args == planned.args and not any(each.unknown for each in planned.resources)
+
+    def _describe_contradiction(self, planned: Call | None, finding: Finding) -> list[str]:
+        """Return the lines that say how the host differs from `planned`, with a diff where one may be shown."""
+        if planned is None:
+            return ["the job did nothing, because the host no longer matches the plan"]
+        lines = describe_mismatch(planned, finding.resources, settled=self.settled)
+        step = self.step
+        shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
+        has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
+        if step and has_diff and shows_diffs and not self._checks.hides_values():
+            lines += edited_lines(step.diffs, finding.result.get("diff"), self._item.base.environment.secrets.mask)
+        if not self.settled or has_same_state(planned, finding.resources):
+            lines += self._checks.causes()
+        return lines
+
+
+def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:
+    """Return a key that distinguishes the calls of one item: copying a tree makes one call per path."""
+    family = "copy" if module == "file" else module  # `ignore_changes` may turn a copy call into a file call
+    return family, str(args.get("dest") or args.get("path") or "")

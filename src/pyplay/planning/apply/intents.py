@@ -1,0 +1,111 @@
+"""Write the *intents* of an item's module calls: ledger entries that announce a change before it is made.
+
+If the controller crashes just after a host has created a user, no result tells the ledger of that user. The next run
+finds the open intent, and asks the host what has happened. So an intent must be on disk before its call is sent.
+
+With *look-ahead*, a call is sent before the host's earlier tasks have ended, and may never be carried out. That is
+allowed only where the host will show afterwards whether it was.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from itertools import islice
+from typing import TYPE_CHECKING, cast
+
+from pyplay.ledger.resources.model import Resource, text_digest
+from pyplay.planning.model.steps import Call, Step, Verdict
+from pyplay.planning.record import announcing
+from pyplay.planning.record.claiming import may_manage
+from pyplay.source.blocking import refuse_ahead
+from pyplay.startup.dataclass import replace
+from pyplay.tasks.lookahead.guard import is_ahead
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Iterable
+
+    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.tasks.lookahead.pipelines import CallPosition
+    from pyplay.tasks.parts import RemoteCall
+
+_CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for the disk
+_NO_CONTENT = text_digest("")
+
+
+class IntentWriter:
+    """Writes the intents of the item of `recorder`. Without a ledger, it does nothing."""
+
+    def __init__(self, recorder: ItemRecorder) -> None:
+        self._recorder, self._item = recorder, recorder.item
+        self._announced: dict[int, Awaitable[None]] = {}  # by the id of a planned call, the write of its intents
+
+    async def announce_planned(self, call: RemoteCall, step: Step, planned: Call, later: Iterable[Call]) -> None:
+        """Write the intents of `call`, if `planned`, its counterpart in `step`, changes something.
+
+        `later` are the step's calls that have not been made yet.
+        """
+        ledger_view = self._recorder.ledger_view
+        if step.verdict is not Verdict.CHANGE or ledger_view is None:
+            return
+        if not any(resource.changes for resource in planned.resources):
+            return
+        host = str.__str__(self._item.host)  # a plain `str`, even from a subclass
+        key = self._recorder.claimant.key()  # identifies the loop item
+
+        def announce(*calls: Call) -> Awaitable[None]:
+            # Tie the intents to the machine that answered the plan, since a host's name may come to mean another.
+            binding = ledger_view.planned_binding(step.scope or host)
+            bound = tuple(replace(each, binding=binding) for each in calls)
+            return announcing.announce(
+                ledger_view, host, replace(step, address=self._item.task.address, key=key, calls=bound)
+            )
+
+        if is_ahead() and _only_writes_content(planned):
+            # Leave the write to look-ahead, which does it before it sends the call.
+            cast("CallPosition", self._item.gate).preparation = partial(announce, planned)
+            return
+        # Any other item that is ahead gives up here, and runs in its turn. Otherwise nobody could tell after a crash
+        # whether the host had got as far as this call.
+        refuse_ahead()
+        await call.remote.start_runner()  # connect first, so that a failed login leaves no intent
+        # One write also covers the item's next planned calls, which then only wait for it.
+        if id(planned) not in self._announced:
+            following = (each for each in later if id(each) not in self._announced)
+            calls = [planned, *islice(following, _CALLS_PER_WRITE - 1)]
+            write = announce(*calls)
+            self._announced.update({id(covered): write for covered in calls})
+        await self._announced[id(planned)]
+
+    async def announce_unplanned(self, call: RemoteCall) -> None:
+        """Before an unplanned call, find out in check mode what it will change, and write the intents."""
+        recorder, ledger_view = self._recorder, self._recorder.ledger_view
+        if (
+            ledger_view is None
+            or recorder.is_check_mode
+            or call.options.get("check_mode")
+            or not may_manage(self._item.task.resolved_action)  # a command, say, has no resources to announce
+            or recorder.claimant.has_receipt(ledger_view, call)  # an earlier run has recorded the same call
+        ):
+            return
+        if probe := await announcing.probe(self._item.context, call):
+            recorder.note_machine(probe, call.remote.destination.connection)
+            await announcing.announce(ledger_view, str.__str__(self._item.host), recorder.predicted_step(call, probe))
+
+
+def _only_writes_content(planned: Call) -> bool:
+    """Whether the call only gives files a known, new content, which shows after a crash that it was made.
+
+    A validator may take any time, and the calls behind it would meanwhile have intents.
+    """
+    if planned.args.get("validate"):
+        return False
+    return all(_gets_new_content(resource) for resource in planned.resources if resource.changes)
+
+
+def _gets_new_content(resource: Resource) -> bool:
+    """Whether `resource` is a file whose planned content is known, not empty, and not what it has now."""
+    if resource.id.kind != "path":
+        return False
+    old_digest = (resource.before or {}).get("content")
+    new_digest = (resource.after or {}).get("content")
+    return new_digest not in (None, _NO_CONTENT, old_digest)
