@@ -35,7 +35,11 @@ def guard_mode(playbooks: Sequence[str]) -> RunMode:
 
 
 def plan_mode(journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool) -> RunMode:
-    """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs."""
+    """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs.
+
+    `journal` is the path of the file through which workers share the predicted effects of their tasks. `only_shown`
+    means that the plan will be neither saved nor applied, so the data that only an apply needs is left out.
+    """
     from pyplay.planning.predict.plan_mode import PlanMode  # noqa: PLC0415  # see the docstring
     from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
 

@@ -110,7 +110,7 @@ class AppliedItem:
         is_harmless = step is not None and step.harmless and step.expected is Expectation.UNCHANGED
         if is_harmless or (step is not None and step.verdict is Verdict.READ):
             return True  # the plan itself was allowed to run it
-        if self._device.has_failed_probe:
+        if self._device.has_failed_probe:  # so the real call to the network device was never made
             return True
         if action_traits.writes_here or item.context.names.action_plugin(item.task) is not None:
             return False  # it can act without a call to the host
@@ -163,7 +163,7 @@ class AppliedItem:
         if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
             self._reference = step
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
-        self._item.unexpected_facts.update(step.unexpected_facts)
+        self._item.unexpected_facts.update(step.unexpected_facts)  # these must not replace the user's variables
         if step.answer is not None:
             # The plan has seen this task fail, and the user has approved what follows from that.
             answer = to_stored(step.answer)  # a copy

@@ -82,9 +82,13 @@ def apply_plan(
         save = partial(write_pending, recording.ledger, recording.stack) if recording else None
         ledger_view = recording.recorder.ledger_view if recording else None
         mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)
+        # `progress` keeps track of the pending handlers, starting with those that earlier applies still owe.
         progress = ApplyProgress(project, console, playbooks, applier, earlier=plan.owed, save=save)
         if recording is not None:  # the apply has a ledger
+            # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
+            # handlers, so those must be saved before it is closed.
             recording.recorder.before_closing = progress.write
+            # If a loop stops early, the recorder must know which items have not started, since they may have intents.
             recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
 
         try:
@@ -112,13 +116,15 @@ def apply_plan(
 
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
         # If the apply has changed nothing, the mark is taken back, and the plan can be used again.
-        if recording is not None and not applier.may_have_acted and (code or not plan.has_work):
+        is_carried_out = code == 0 and plan.has_work  # that uses it up in any case: its removals are still to come
+        if recording is not None and not applier.may_have_acted and not is_carried_out:
             recording.release_plan()
         if recording is not None and recording.recorder.changed:
             console.write_note(f"Recorded as run {recording.run}.\n")
         _write_summary(project, console, applier, code)
 
-        progress.end_includes(() if code else plan.hosts)
+        # A handler that includes tasks is pending until they have all run, which is certain only after a success.
+        progress.end_includes(finished=() if code else plan.hosts)
         is_partial_run = code or restricting_option(project)  # it has failed, or has an option such as `--tags`
         progress.write(finished=() if is_partial_run else plan.hosts)
         if recording is not None:

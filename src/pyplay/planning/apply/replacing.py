@@ -48,8 +48,8 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
         for text in removed.complaints:
             item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
     if removed is None or removed.status is Status.DONE:
-        rules.is_renewed = replacement.forced
-        recorder.replacement = replace(replacement, sure=True)
+        rules.is_renewed = replacement.forced  # the same resource is made anew, and not one with another name
+        recorder.replacement = replace(replacement, sure=True)  # it no longer depends on a trigger
     return removed
 
 

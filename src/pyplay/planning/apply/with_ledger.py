@@ -76,7 +76,11 @@ class ApplyRecording(Recording):
             update(self.ledger, lambda: Transaction(remove=[self.ledger.document(APPLIED, self._fingerprint)]))
 
     def expect_machines(self, basis: Basis) -> None:
-        """Record the machines that answered the plan. Intents are bound to them, and an unproven one gets none."""
+        """Record the machines that answered the plan, so that the apply's intents can be tied to them.
+
+        A host's name may come to mean another machine. One is proven to be the recorded machine by its connection (the
+        address or the host key) and an unchanged machine id. An unproven one gets no intents; see `ledger.machines`.
+        """
         self.recorder.ledger_view.planned_machines = basis.machines
         update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
 
@@ -101,6 +105,8 @@ def record_apply(
         held_locks = locks or exit_stack.enter_context(locks_of(project, ledger, f"apply {stack}"))
         held_locks.take([scope_lock(scope) for scope in _scopes_to_lock(plan)])
         held_locks.retake_if_suspended()
+        # Find out what a crashed apply has left behind. Planning has done so, too, and if the hosts have been locked
+        # ever since, no other apply can have crashed on them.
         if locks is None:
             settle_intents(project, ledger)
         _refuse_stale(_why_stale(project, plan, ledger, fingerprint), "nothing was applied")

@@ -151,5 +151,7 @@ def _mark_unsettled(step: Step) -> Step:
     """Mark `step` as one whose prediction may not hold, because another host may change its resources first."""
     if not step.calls:
         return step
-    expected = Expectation.UNCHANGED if step.settled and step.verdict is Verdict.NONE else step.expected
+    # A step that was certain to do nothing is still expected to, so the plan's text need not list it.
+    had_nothing_to_do = step.settled and step.verdict is Verdict.NONE
+    expected = Expectation.UNCHANGED if had_nothing_to_do else step.expected
     return replace(step, settled=False, reason="the order in which the hosts reach this task", expected=expected)

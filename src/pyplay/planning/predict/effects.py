@@ -53,6 +53,8 @@ class Effects:
         if changing:
             # An *opaque* change, such as installing a package, may alter anything else on the machine.
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
+            # `changing` is all that may change, and `expected` what probably will. That leaves out a file whose new
+            # content is merely unknown, since it may turn out the same.
             expected = tuple(each for each in changing if each.changes and not may_keep_content(each))
             self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks, expected=expected))
             if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host

@@ -11,15 +11,11 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.planning.model.forecast import (
-    UNSEEN,
-)
+from pyplay.planning.model.forecast import UNSEEN
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.effects import Effects
 from pyplay.planning.predict.forecast_log import variables_of
-from pyplay.planning.predict.predicted_results import (
-    ResultShape,
-)
+from pyplay.planning.predict.predicted_results import ResultShape
 from pyplay.planning.predict.present_values import value_before
 from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
 from pyplay.planning.record import traits

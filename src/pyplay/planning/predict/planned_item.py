@@ -24,12 +24,7 @@ from pyplay.contract import outcome
 from pyplay.contract.uncertainty import Uncertainty
 from pyplay.contract.values import author_failure
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError, UndefinedError
-from pyplay.planning.model.forecast import (
-    ABSENT,
-    NEW_FACTS,
-    OPEN_ENDED,
-    Forecast,
-)
+from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, Forecast
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.expectation import ExpectedItem, Reach
@@ -37,15 +32,10 @@ from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.item_draft import ItemDraft
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.planned_lifecycle import PlannedLifecycle
-from pyplay.planning.predict.predicted_results import (
-    PREDICTED_RESULT_KEY,
-)
+from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.predict.present_values import with_present_values
 from pyplay.planning.predict.probed_step import conclude_probe
-from pyplay.planning.predict.probes import (
-    Judgement,
-    judge,
-)
+from pyplay.planning.predict.probes import Judgement, judge
 from pyplay.planning.predict.undecided_probes import with_probes
 from pyplay.planning.predict.undecided_step import leave_undecided, undecided_step
 from pyplay.planning.record import traits
@@ -275,7 +265,7 @@ class PlannedItem:
         return answer
 
     def _conclude(self, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
-        """Make the step and the result, through the lifecycle rules if there are any. They may change the `judgement`."""
+        """Make the step and the result. Lifecycle rules, if there are any, may change the `judgement`."""
         conclude = partial(conclude_probe, self._draft, args, answer)
         return self._lifecycle.conclude(conclude, answer, judgement) if self._lifecycle else conclude(judgement)
 

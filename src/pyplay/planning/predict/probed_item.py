@@ -23,15 +23,7 @@ from pyplay.actions.registry import action_of
 from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, BecomeError
-from pyplay.planning.model.forecast import (
-    ABSENT,
-    OPAQUE,
-    PROVISIONS,
-    UNSEEN,
-    Effect,
-    Forecast,
-    first_cause,
-)
+from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Effect, Forecast, first_cause
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
@@ -153,7 +145,11 @@ class ItemProbe:
         paths = traits.paths_in(args)
         for resource in reached:
             paths += [key.identity for key in (resource.id, *resource.missing) if key.kind == "path"]
-        return forecast.along(paths) | self._own_forecast.along(paths) | forecast.homes(args.values())
+        # `along` also covers the directories above each path, and the targets of links among them.
+        after_earlier_tasks = forecast.along(paths)
+        after_own_calls = self._own_forecast.along(paths)
+        homes = forecast.homes(args.values())  # for `~deploy/.ssh`, if an earlier task creates or changes that user
+        return after_earlier_tasks | after_own_calls | homes
 
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make and record one module call of the probe."""
@@ -212,22 +208,36 @@ class ItemProbe:
         """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""
         answer, _ = await run_with_known_content(call)
         device = cast("Device", await cast("TaskRemote", call.remote).device())
+        self._defer_if_commands_unknown(device, call, answer)
+        self._defer_if_source_changes(call, answer)
+        # With `backup: true`, the real run saves the device's configuration to a file, which a later task may read.
+        if backup_path := answer.pop(UNWRITTEN_BACKUP, None):
+            self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup_path,)))
+        return answer
+
+    def _defer_if_commands_unknown(self, device: Device, call: ActionCall, answer: Result) -> None:
+        """Leave the item undecided if the plan cannot show what the real run would send to the device.
+
+        A plan lets `show running-config` through, but *holds back* a request that may change the device. The plugin
+        then goes on without the device's real answer.
+        """
         is_read = self.is_read_only_run or traits.is_read(call.task)
-        # A request that may change the device is held back. A step can show that only as the diff of a single call.
+        # A step can show such requests only as the diff of a single module call.
         can_be_shown = not is_read and len(self.recorder.calls) == 1 and answer.get("diff")
         if device.has_held_back and not can_be_shown:
             Unknown("what the device answers to a request that may change it").refuse()
+        # The plugin has used the connection without any module, so there is no call to show its change.
         if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
             Unknown("what the action plugin sends outside check mode").refuse()
+
+    def _defer_if_source_changes(self, call: ActionCall, answer: Result) -> None:
+        """Leave a device's item undecided if an earlier task may write its `src`, as a `template` on localhost does."""
         # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
         if isinstance(source := call.args.get("src"), str):
             controller, name = self.journal.forecast(CONTROLLER), "/" + source.rpartition("/")[2]
             writers = (task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
             if cause := first_cause(writers) or (answer.get("failed") and controller.first):
                 Unknown(f"a file on the controller after '{cause}'").refuse()
-        if backup := answer.pop(UNWRITTEN_BACKUP, None):
-            self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup,)))
-        return answer
 
     def defer_if_fixable(self, error: Exception) -> None:
         """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
@@ -277,6 +287,8 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
             content = use.unknown  # the arguments are known, but the template file uses an unknown variable
     # Leave out the options that are not set, and `mode: preserve`, which needs a source file.
     args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
+    # The text has placeholders, as in "port=(known after apply)". The final newline keeps "No newline at end of file"
+    # out of its diff.
     text = Content.of((content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
     name = str(call.args.get("src", "")).rpartition("/")[2]
     return await put_content(call, args, text, name=name, source=""), content

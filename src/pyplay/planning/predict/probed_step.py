@@ -13,16 +13,10 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.planning.model.forecast import (
-    NEW_FACTS,
-)
+from pyplay.planning.model.forecast import NEW_FACTS
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.predict.predicted_results import (
-    PREDICTED_RESULT_KEY,
-    fact_names_in,
-    predicted_facts,
-)
+from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, fact_names_in, predicted_facts
 from pyplay.planning.predict.probes import (
     Judgement,
     content_diffs,

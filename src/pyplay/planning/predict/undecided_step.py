@@ -12,17 +12,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.planning.model.forecast import (
-    ABSENT,
-    NEW_FACTS,
-    OPEN_ENDED,
-    REGROUPS,
-)
+from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
-from pyplay.planning.predict.predicted_results import (
-    PREDICTED_RESULT_KEY,
-    altered_facts,
-)
+from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, altered_facts
 from pyplay.planning.predict.read_only_tasks import is_declared
 from pyplay.planning.record import traits
 from pyplay.planning.record.recording import contacts_host
