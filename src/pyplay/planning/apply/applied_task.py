@@ -5,8 +5,11 @@ it changes what a later task does. So there are three stages:
 
 1. If a read has changed since the plan, `deviations` checks that the task still does what the plan showed.
 2. `applied_item` runs each item, and checks it against its planned step.
-3. If the task's own result differs from the plan's, its variables keep both values, as *versions*. The first stage of
-   later tasks compares those.
+3. If the task's own result differs from the plan's, its variables keep three *versions*. The first stage of later tasks
+   compares those.
+
+The *planned* version is the plan's value, and the *fresh* one is what was just read. Conditions see the fresh one.
+Arguments see the *stored* one: it is fresh too, but *volatile* parts, such as the time of day, keep the plan's values.
 
 A task that the plan could not predict is *exempt* from the checks (see `unplanned`).
 """
@@ -49,7 +52,7 @@ if TYPE_CHECKING:
 
 
 class AppliedTask(TaskHooks):
-    """A task in an apply. `action_run` runs the actions of lifecycle rules, if the task has some or replaces."""
+    """A task in an apply. `action_run` runs the tasks of an `action_trigger`; None turns lifecycle rules off."""
 
     def __init__(
         self,
@@ -68,12 +71,13 @@ class AppliedTask(TaskHooks):
         # Both the exemption and the trail depend on which variables the task's templates read.
         run.base = exemption.watching(run.base)
         run.base = trail.watching(run.base) if trail else run.base
+        # Each item whose result differs from the plan's adds it to `rereads`.
         self._checks = TaskChecks(run, approvals, options, exemption, trail, rereads={})
         self._deviations = DeviationCheck(run, trail, approvals) if trail else None
 
     async def run(self) -> TaskResult:
         """Run the task, and add the versions of its variables to its result."""
-        with self._recorder.replay_key():
+        with self._recorder.replay_key():  # lookups return what they returned in the plan
             if skipped := self.skipped():
                 return skipped
             result = await self._recorder.run_items(self)  # calls `evaluate_loop` and `run_item`
@@ -115,14 +119,16 @@ class AppliedTask(TaskHooks):
         """Return how the task deviates and why, or [] if it matches the plan or is allowed to deviate."""
         checks, host = self._checks, self._run.host
         deviation = self._deviations.find(items, checks.hides_values) if self._deviations else None
-        if not deviation or checks.exemption.granted or not checks.approvals.binds(host, self._run.play.address):
+        if not deviation or checks.exemption.granted:
+            return []
+        if not checks.approvals.binds(host, self._run.play.address):  # the plan does not cover this host in this play
             return []
         return deviation.lines + checks.causes(volatile=deviation.by_condition)
 
     # -- 2. its items --------------------------------------------------------------------------------------------
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
-        """Apply `item`. Its conditions see the loop item as the fresh values determine it."""
+        """Apply `item`. If the loop is over a changed read, its conditions get the fresh version of the loop item."""
         recorder = self._recorder.recorder_of(item)
         item.overrides = self._deviations.fresh_variables(recorder.position) if self._deviations else None
         rules = ItemRules(recorder, self._action_run, replaces=True) if self._action_run else None
@@ -131,7 +137,7 @@ class AppliedTask(TaskHooks):
     # -- 3. its result -------------------------------------------------------------------------------------------
 
     def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
-        """If the task was not checked, tell `UnplannedTasks` by adding an open-ended step to `result`."""
+        """If the task was not checked, add a marker step. The controller then exempts the users of its variables."""
         if not self._checks.exemption.granted:
             return result
         mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)

@@ -158,7 +158,7 @@ def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: 
     # The plan has warned that more may follow the requests that it shows.
     if has_requests and planned[DOUBT] and new[: len(old)] == old:
         return []
-    # Resource modules take some orders from sets, which differ from one process to the next.
+    # Resource modules iterate over sets, whose order differs from one process to the next.
     has_same_state = DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE)
     is_same = old == new or (has_same_state and _words(old) == _words(new))
     if is_same or (not is_exact and _is_part(new, old, in_any_order=DEVICE_STATE in now)):

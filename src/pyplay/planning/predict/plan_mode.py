@@ -7,6 +7,9 @@ The engine sends each task in a *round*, a request to run it on some hosts. The 
 run may not get that far, as for a handler whose notifying task only may change. The *journal* holds the predicted
 effects of the tasks so far, and the *ledger* what earlier runs have made, like Terraform's state.
 
+What is not certain may still be *expected*: it happens if the host stays as it is now. A `copy` after a command is
+expected to change nothing if its file is right today. An `Unknown` carries that guess as its `present` value.
+
 This module handles whole tasks and loops. The module `planned_item` handles each item.
 """
 
@@ -91,9 +94,10 @@ class PlanMode(RunMode):
     def _planned(
         self, ledger_view: LedgerView | None, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE
     ) -> RunnableTask:
-        if _needs_lifecycle(task, host, ledger_view):  # no look-ahead: rules depend on earlier items
+        if _needs_lifecycle(task, host, ledger_view):
+            # A gate lets work start before the earlier work has ended. Lifecycle rules depend on the earlier items.
             gate = NO_GATE
-            plan_action = partial(self._planned, None)  # a triggered action is planned without the ledger
+            plan_action = partial(self._planned, None)  # the tasks of an `action_trigger` get no ledger
             setup = _ItemSetup(self._journal, routes={}, only_shown=False, action_run=plan_action)
         else:
             setup = _ItemSetup(self._journal, self._routes, self._only_shown, action_run=None)
@@ -101,7 +105,13 @@ class PlanMode(RunMode):
 
 
 class _ItemSetup(NamedTuple):
-    """How the items of one task are planned. See `ItemProbe` and `PlannedItem`."""
+    """How the items of one task are planned.
+
+    Attributes:
+        routes: By host, the last connection and become options that have worked.
+        only_shown: Whether the data that only an apply needs is left out.
+        action_run: Plans the tasks of an `action_trigger`. None switches all lifecycle handling off.
+    """
 
     journal: ForecastLog
     routes: dict[str, object]
@@ -130,7 +140,7 @@ def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> b
 class _PlannedTask(TaskHooks):
     """One task on one host. `work` says whether the real run is certain to reach it."""
 
-    is_live = False  # the items' steps are part of the task's result
+    is_live = False  # items are not reported one by one, since their steps are part of the task's result
 
     def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, setup: _ItemSetup) -> None:
         self._is_expected = work.uncertainty is None or work.uncertainty.expected
@@ -155,7 +165,7 @@ class _PlannedTask(TaskHooks):
         return self._recorder.skipped()
 
     async def run(self) -> TaskResult:
-        with self._recorder.replay_key():
+        with self._recorder.replay_key():  # stores what lookups return, so that the apply gets the same
             return self.skipped() or self._for_controller(await self._recorder.run_items(self))
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
@@ -248,7 +258,7 @@ class _PlannedTask(TaskHooks):
         if self._conditions.may_break:  # not even the number of results is known
             return unknown.derived(defined=True)
         if any(step.is_uncertain for each in self._run.outcomes for step in steps_of(each)):
-            states["skipped"] = unknown.derived()
+            states["skipped"] = unknown.derived()  # unknown too, for the same reason
         return {**outcome.without_internal_keys(result), **states, "results": items}
 
 
@@ -257,5 +267,6 @@ def _state_of_loop(items: Sequence[Any], key: str) -> bool | Unknown:
     state = any_of([item[key] for item in items])
     if not isinstance(state, Unknown):
         return state
+    # It stays unknown, but gets as its present value what the items are expected to do.
     expected = any_of([expected_value(item)[key] for item in items])
     return state.derived(defined=state.defined, present=Present(expected))

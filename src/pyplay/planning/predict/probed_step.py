@@ -6,6 +6,8 @@ step loses the values that may be out of date, and later tasks get an `Unknown` 
 
 `probes.judge` has already found the verdict and the cause. An unknown result is returned under `PREDICTED_RESULT_KEY`,
 from where it reaches the task's `register` variable.
+
+The functions fill in the item's `draft`. That holds its step, its module calls, and its effects on later tasks.
 """
 
 from __future__ import annotations
@@ -63,6 +65,7 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     if cause and (gone := recreated(step.resources, draft.probe.forecast)):
         draft.step = step = replace(step, verdict=Verdict.CHANGE, recreated=gone)
     if harmless:
+        # `shell: make > log` with `changed_when: false` counts as no change, but a later `cat log` cannot run yet.
         draft.mark_unseen(args)
     else:
         draft.effects.add_planned(step, args)
@@ -85,8 +88,10 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
         if uses_result(draft.item.task) or fact_names_in(answer):  # `apply --no-refresh` reuses it
             draft.step = replace(step, result=to_stored(answer))
         return answer
-    first_changing_task = draft.probe.forecast.first
-    unknown = draft.shape.after(step, args, answer, could_run=not first_changing_task)
+    # Of the result, only keys such as `changed` and `dest` are known. If no change comes before the task, the plan can
+    # suggest `check_mode: false` to learn the rest.
+    follows_no_change = not draft.probe.forecast.first
+    unknown = draft.shape.after(step, args, answer, could_run=follows_no_change)
     if traits_of(draft.item.task.resolved_action).is_third_party:  # it may return any fact
         draft.mark_variables(NEW_FACTS)
     draft.set_unknown(fact_names_in(answer), unknown.derived())
@@ -96,18 +101,19 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
 def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
     """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
     probe, recorder = draft.probe, draft.recorder
+    outdates_own_answer = probe.unsure  # as `apt` does with `update_cache`
     if probe.unknown_content is None:
         probe.unknown_content = probe.stale_source()  # an earlier task may write its `src` on the controller
     if probe.unknown_content is not None:
         recorder.map_resources(without_known_content)
     if cause:
-        recorder.map_resources(partial(without_stale_values, forecast=probe.forecast, unsure=probe.unsure))
+        recorder.map_resources(partial(without_stale_values, forecast=probe.forecast, unsure=outdates_own_answer))
     if probe.unknown_content is not None:
         return probe.unknown_content.reason
     if writer := overwriting_task(recorder.resources, probe.forecast):
         conflict = "it writes the whole file, so the two tasks may undo each other's changes in every run"
         return f"what '{writer}' does: {conflict}"
-    if probe.unsure and cause == draft.item.task.label:
+    if outdates_own_answer and cause == draft.item.task.label:
         return "what the task itself does first, such as refreshing package lists"
     return f"what '{cause}' does" if cause else ""
 
@@ -123,7 +129,8 @@ def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any]
     elif cause:  # as for a `stat` of a file that an earlier task writes: the whole result is unknown
         draft.step = draft.new_step(Verdict.READ, settled=False, reason=f"what '{cause}' does", calls=())
         # A `stat` never reports a change. For a command with `check_mode: false`, that is unknown (None).
-        changed = None if draft.probe.is_read_only_run else False
+        has_really_run = draft.probe.is_read_only_run
+        changed = None if has_really_run else False
         unknown = draft.shape.unknown(f"what '{draft.item.task.label}' reads after '{cause}'", changed=changed)
         names = fact_names_in(answer)
         draft.set_unknown([*names, *traits.fact_names(draft.item.task, args)], unknown.derived(defined=True))

@@ -29,19 +29,19 @@ def is_read(task: Task) -> bool:
     traits = traits_of(task.resolved_action)
     if traits.reads:
         return not traits.writes_here  # `fetch` reads on the host, but writes on the controller
-    return traits.shown == "facts" or traits.name == "ping" or task.resolved_action.endswith(("_info", "_facts"))
+    return traits.gathers_facts or traits.name == "ping" or task.resolved_action.endswith(("_info", "_facts"))
 
 
 def always_runs(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command without `creates` or `removes`."""
-    is_command = traits_of(task.resolved_action).text == "command"
+    is_command = traits_of(task.resolved_action).runs_command
     return is_command and "creates" not in args and "removes" not in args
 
 
 def is_bare_command(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` is a command line without any option that a host could reject."""
     line = args.get("_raw_params") or args.get("cmd")
-    calls_command_module = traits_of(task.resolved_action).ahead == "command"
+    calls_command_module = traits_of(task.resolved_action).is_command_or_shell
     return calls_command_module and len(args) == 1 and bool(line)
 
 
@@ -63,7 +63,7 @@ def is_harmless(task: Task, args: ModuleOptions) -> bool:
     if traits.name == "uri" and "dest" not in args:
         method = args.get("method", "GET")
         return never_changed(task) or (isinstance(method, str) and method.upper() in ("GET", "HEAD", "OPTIONS"))
-    is_command_or_third_party = traits.text == "command" or not traits.name
+    is_command_or_third_party = traits.runs_command or not traits.name
     return is_command_or_third_party and never_changed(task)
 
 
