@@ -10,7 +10,6 @@ other questions, each with its own cache and in a module of its own.
 
 from __future__ import annotations
 
-from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.machines import bindings_of
@@ -60,7 +59,7 @@ class LedgerView:
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
         self.machines = SeenMachines(ledger, records=records)  # who has answered this worker
         self._claims = KnownClaims(ledger, stack, self.machines)
-        self._running: defaultdict[tuple[str, str], _RunningTask] = defaultdict(_RunningTask)  # by host and address
+        self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
 
     # -- what a worker looks up ----------------------------------------------------------------------------------
 
@@ -118,13 +117,17 @@ class LedgerView:
 
         return intent_writer.IntentWriter(self.ledger, self.run)
 
+    def _running_task(self, host: str, address: str) -> _RunningTask:
+        # A `defaultdict` would not do: it reaches a cluster's worker as a plain dict.
+        return self._running.setdefault((host, address), _RunningTask())
+
     def note_intents(self, host: str, address: str, reports: Sequence[Report]) -> None:
         """Note that the task at `address` writes intents for `reports`, which the controller must delete afterwards."""
-        self._running[host, address].intent_scopes.update(report.key.scope for report in reports)
+        self._running_task(host, address).intent_scopes.update(report.key.scope for report in reports)
 
     def note_disconnected(self, host: str, address: str) -> None:
         """Note that the task at `address` has lost its connection, so its call may never have reached the host."""
-        self._running[host, address].was_disconnected = True
+        self._running_task(host, address).was_disconnected = True
 
     def notes(self, host: str, steps: Sequence[Step], contacted: Sequence[str] = ()) -> LedgerNotes | None:
         """Return the resources and machines that the controller must record for one task's `steps`, or None.
@@ -167,7 +170,7 @@ class LedgerView:
         for report in reports_of(self.stack, host, step, codec, sources=self.sources, with_blobs=False):
             if not self._claims.holds(report):
                 return False
-            self._running[host, step.address].confirmed.append((report.key, report.claim.claimant))
+            self._running_task(host, step.address).confirmed.append((report.key, report.claim.claimant))
         return True
 
 
