@@ -58,6 +58,18 @@ def with_former_lines(before: str, after: str, is_own: object) -> str:
     return "".join(line + "\n" for line in lines)
 
 
+def replace_lines(text: str, positions: list, new: list) -> str:
+    """Return `text` with its lines at the ascending `positions` turned into `new`. The lines between them stay."""
+    lines = lines_of(text)
+    old = [lines[index] for index in positions]
+    for first, last, start, end in reversed(_differences(old, new)):
+        at = positions[first] if first < len(positions) else len(lines)
+        for index in reversed(positions[first:last]):
+            del lines[index]
+        lines[at:at] = new[start:end]
+    return "\n".join(lines) + ("\n" if lines and text.endswith("\n") else "")
+
+
 def lines_of(text: str) -> list:
     """Return the lines of a text without their newlines."""
     lines = text.split("\n")

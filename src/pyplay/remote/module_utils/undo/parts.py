@@ -4,6 +4,8 @@ An `item` describes one part to undo. `take_back` lists its keys.
 """
 
 import os
+from contextlib import suppress
+from functools import partial
 
 from pyplay.remote.module_utils import files, json_text
 from pyplay.remote.module_utils.resources import part
@@ -63,7 +65,12 @@ def former_text(text, item):
 
     Raises LeftInPlace if that is impossible, or if it would alter a part that another task manages.
     """
-    reverted = _revert_part(text, item)
+    try:
+        reverted = _revert_part(text, item)
+    except LeftInPlace:
+        reverted = _revert_around_neighbours(text, item)
+        if reverted is None:
+            raise
     for kind, identity in item.get("neighbours", ()):
         before, after = (_find(kind, identity, edits.lines_of(version)) for version in (text, reverted))
         if before != after:
@@ -74,6 +81,34 @@ def former_text(text, item):
 def _find(kind, identity, lines):
     select = getattr(survey_of(kind), "select", None)
     return select and _fingerprint(select(part.split(identity)[1], lines))
+
+
+def _revert_around_neighbours(text, item):
+    """Restore a part as if the lines that other tasks manage were not there. Raises LeftInPlace.
+
+    A part looks changed or ambiguous once another task writes lines that its selector finds, too: a new block may
+    repeat the line that it succeeds. Returns None unless the other lines hold the part exactly as pyplay left it.
+    """
+    lines = edits.lines_of(text)
+    taken = _lines_of_neighbours(lines, item)
+    positions = [index for index in range(len(lines)) if index not in taken]
+    rest = [lines[index] for index in positions]
+    applied = _fingerprint(item["applied"])
+    if applied is None or _find(item["kind"], item["id"], rest) != applied:
+        return None
+    reverted = _revert_part("".join(line + "\n" for line in rest), item)
+    return edits.replace_lines(text, positions, edits.lines_of(reverted))
+
+
+def _lines_of_neighbours(lines, item):
+    """Return the indexes of the lines that are known to belong to other managed parts."""
+    indexes = set()
+    for kind, identity in item.get("neighbours", ()):
+        find = partial(_find, kind, identity)
+        if find(lines) is not None:
+            with suppress(LeftInPlace):  # it could be any of several lines
+                indexes.update(range(*_span_of_part(lines, find)))
+    return indexes
 
 
 def _revert_part(text, item):
