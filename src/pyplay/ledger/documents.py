@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 RUN = "run"
 """One document per run, with `stack`, `operation`, `who` and `began`. It may name its `project` and `directory`.
 
-When the run ends, it also gets `ended` and the counts `seen` and `changed`.
+When the run ends, it also gets `ended` and the counts `seen` and `changed`. A complete undo adds `undone`.
 """
 
 APPLIED = "applied"
@@ -51,6 +51,9 @@ RENEWALS = "renewals"
 
 READS, TASKS = "reads", "tasks"
 """What such a run has read for a host, and which tasks it had. Each is named by the digest of its body."""
+
+SUPERSEDED = "superseded"
+"""One document per run that has read other sources than earlier ones: what it replaced in each RENEWALS document."""
 
 WANTED = "wanted"
 """One document per stack. By host, it has the `latest` run, and the `earlier` run of each claim it did not want."""

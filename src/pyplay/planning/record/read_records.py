@@ -9,12 +9,13 @@ because a prune uses a record only to find the sources that have vanished. It fo
 and includes in its own plan (see `remove.open_tasks`).
 
 Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
-a claim by `Claim.order`, a number that holds no secret and survives moves. There are three kinds of document:
+a claim by `Claim.order`, a number that holds no secret and survives moves. There are four kinds of document:
 
-    RENEWALS  the records of one playbook on one machine; each has a "run", "checkout", "host" and its "claims",
-              and the names of its "reads" and "tasks"
-    READS     a set of reads, named by its digest, so that hosts and runs share it
-    TASKS     the tasks that the project had, named likewise
+    RENEWALS    the records of one playbook on one machine; each has a "run", "checkout", "host" and its "claims",
+                and the names of its "reads" and "tasks"
+    READS       a set of reads, named by its digest, so that hosts and runs share it
+    TASKS       the tasks that the project had, named likewise
+    SUPERSEDED  the records whose reads one run has changed, which an undo of that run brings back
 
 `Renewals` writes them during a run, and `ReadRecords` reads them for a prune.
 """
@@ -28,7 +29,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import READS, RENEWALS, TASKS, update
+from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
 from pyplay.planning.model.checkout import Checkout
@@ -188,6 +189,7 @@ class Renewals:
             return shared.add(READS, self._document_body(reads))
 
         transaction = Transaction()
+        superseded: dict[str, list[Any]] = {}
         for scope in self._ledger.scopes(self._stack):
             document = self._ledger.document(RENEWALS, dumps([self._stack, scope]))
             stored_records: list[Any] = document.body or []
@@ -203,6 +205,11 @@ class Renewals:
                 records.append({**of_this_run, "host": host, "reads": reads_name, "claims": claims})
             if records != stored_records:
                 transaction.put.append(replace(document, body=records))
+            if earlier_records := _with_other_reads(stored_records, records):
+                superseded[document.name] = earlier_records
+        saved = self._ledger.document(SUPERSEDED, self._run)
+        if superseded and saved.body is None:  # a run writes again after the handlers of its prune
+            transaction.put.append(replace(saved, body=superseded))
         transaction.put.extend(shared.unwritten())
         return transaction
 
@@ -222,8 +229,7 @@ class Renewals:
                     renewed[claim.host].append(claim.order)
                 else:
                     not_renewed.add(claim.order)
-        remaining = ({**record, "claims": sorted(not_renewed.intersection(record["claims"]))} for record in records)
-        return [record for record in remaining if record["claims"]], renewed
+        return restricted_to(records, not_renewed), renewed
 
     @cached_property
     def _controller_reads(self) -> Mapping[str, set[Read]]:
@@ -263,6 +269,19 @@ class Renewals:
                     conditions.add((condition_digest, *portable(read, project, root)))
         stored_reads = {portable(read, project, root) for read in reads if _is_stored(read)}
         return {"reads": sorted(stored_reads), "conditions": sorted(conditions)}
+
+
+def restricted_to(records: list[Any], claims: set[int]) -> list[Any]:
+    """Return those of the stored `records` that have one of `claims`, without their other claims."""
+    restricted = ({**record, "claims": sorted(claims.intersection(record["claims"]))} for record in records)
+    return [record for record in restricted if record["claims"]]
+
+
+def _with_other_reads(old: list[Any], new: list[Any]) -> list[Any]:
+    """Return the `old` records of the claims whose reads differ in the `new` ones. In most runs there are none."""
+    new_reads = {order: record["reads"] for record in new for order in record["claims"]}
+    claims = {order for record in old for order in record["claims"] if new_reads.get(order) != record["reads"]}
+    return restricted_to(old, claims)
 
 
 def _is_stored(read: Read) -> bool:

@@ -26,6 +26,7 @@ from pyplay.planning.remove.reverting import (
     report_unsettled,
 )
 from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_own_run, find_run
+from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.startup.dataclass import replace
 
@@ -57,10 +58,14 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
             probed = remover.probe(remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(naming_handlers(map(_kept_instead_of_forgotten, probed)), undoing=True)
             code = confirm(remover, probed, "undo", ask=not auto_approve)
+            is_approved = code is None
             if code is None:
                 code = carry_out(remover, probed, stack, "undo", run.name)
             unsettled_code = report_unsettled(remover, stack, run.name)
-            return end_command(history, code or unsettled_code)
+            code = code or unsettled_code
+            if is_approved and code == 0 and all(map(remover.covers, changes.claims())):
+                record_undone(ledger, stack, run.name)
+            return end_command(history, code)
 
 
 def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *, with_data: bool) -> list[Removal]:

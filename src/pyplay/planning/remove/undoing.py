@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
-_REVERTING_OPERATIONS = ("prune", "destroy", "undo")
+REVERTING_OPERATIONS = ("prune", "destroy", "undo")
 _LIST_HINT = "give the run's name; `pyplay ledger runs` lists them"
 
 
@@ -65,7 +65,7 @@ def _last_run(runs: Sequence[Document]) -> Sequence[Document]:
 
 def _with_changes(runs: Sequence[Document]) -> list[Document]:
     """Return the runs that are worth suggesting: they may have changed something, and did not revert anything."""
-    return [run for run in runs if run.body["operation"] not in _REVERTING_OPERATIONS and run.body.get("changed", True)]
+    return [run for run in runs if run.body["operation"] not in REVERTING_OPERATIONS and run.body.get("changed", True)]
 
 
 def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -> None:
@@ -84,7 +84,7 @@ def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -
 def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None:
     """Raise OptionsError if `run` cannot be undone. If it `is_last`, it must also have changed something."""
     operation = run.body["operation"]
-    if operation in _REVERTING_OPERATIONS:
+    if operation in REVERTING_OPERATIONS:
         message = f"the {operation} of run {run.name} cannot be undone"
         hint = "apply a playbook that declares those resources"
     elif run.body.get("replaced"):
@@ -113,6 +113,10 @@ class RunUndo:
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
         for record in changes:
             self.scopes[record.entry.key.scope][record.entry.key].append(record)
+
+    def claims(self) -> list[Claim]:
+        """Return the claims of the tasks that have made the changes."""
+        return [_claim_of(change) for scope in self.scopes.values() for changes in scope.values() for change in changes]
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the removals of a scope, in order. Changes that were already undone are skipped."""

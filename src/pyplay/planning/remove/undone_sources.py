@@ -1,0 +1,54 @@
+"""Forget the inputs of a run that has been undone, so that a later prune does not miss them.
+
+A run with `-e sites=…` leaves that option in the records of its playbook's resources (see `record.read_records`), and a
+prune without it keeps them. After an undo, they get the records back that they had before the run.
+
+That waits until all later runs of the playbook are undone, too: a run that still stands may have had the same inputs.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.documents import RENEWALS, RUN, SUPERSEDED, update
+from pyplay.ledger.model import Transaction
+from pyplay.planning.record.read_records import restricted_to
+from pyplay.planning.remove.undoing import REVERTING_OPERATIONS
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from pyplay.ledger.store.sql import Ledger
+
+
+def record_undone(ledger: Ledger, stack: str, name: str) -> None:
+    """Record that all changes of the run `name` of `stack` have been undone. Raises LedgerError."""
+    update(ledger, partial(_marking_undone, ledger, name))
+    for run in reversed(ledger.documents(RUN)):
+        if run.body["stack"] != stack or run.body["operation"] in REVERTING_OPERATIONS:
+            continue
+        if not run.body.get("undone"):
+            break
+        update(ledger, partial(_restoring_records, ledger, run.name))
+
+
+def _marking_undone(ledger: Ledger, name: str) -> Transaction:
+    run = ledger.document(RUN, name)
+    return Transaction(put=[replace(run, body={**run.body, "undone": True})])
+
+
+def _restoring_records(ledger: Ledger, run: str) -> Transaction:
+    """Return the writes that bring back the records which `run` has superseded."""
+    superseded = ledger.document(SUPERSEDED, run)
+    if superseded.body is None:
+        return Transaction()
+    transaction = Transaction(remove=[superseded])
+    for name, earlier in superseded.body.items():
+        current = ledger.document(RENEWALS, name)
+        others = restricted_to(current.body, _claims_of(current.body) - _claims_of(earlier))
+        transaction.put.append(replace(current, body=[*earlier, *others]))
+    return transaction
+
+
+def _claims_of(records: list[Any]) -> set[int]:
+    return {order for record in records for order in record["claims"]}
