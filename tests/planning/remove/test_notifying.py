@@ -54,3 +54,20 @@ def test_a_handler_that_its_condition_skips_says_so(pyplay):
         write(pyplay, sites, [TELL | {"when": "log is not defined"}], ["Tell"])
         done = pyplay(*APPLY)
     assert "Skipped the handler Tell on localhost, because of its `when`." in done.out
+
+
+@pytest.mark.long
+def test_a_removal_counts_as_a_change_in_the_registered_result_of_its_task(pyplay):
+    names = ["sites", "emptied", "included", "untouched"]
+    handlers = [TELL | {"name": name, "listen": "Tell", "when": f"{name} is changed"} for name in names]
+
+    def task(name, items):
+        return {"copy": {"dest": name + "{{ item }}", "content": ""}, "loop": items, "register": name, "notify": "Tell"}
+
+    for dropped in ["b"], []:
+        tasks = [task("sites", ["a", *dropped]), task("emptied", dropped), task("untouched", ["a"])]
+        tasks.append({"include_tasks": "inner.yml"})
+        play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": handlers}
+        pyplay.write({"site.yml": json.dumps([play]), "inner.yml": json.dumps([task("included", ["a", *dropped])])})
+        done = pyplay(*APPLY)
+    assert [name for name in names if f"Ran the handler {name} " in done.out] == ["sites", "emptied", "included"], done

@@ -24,10 +24,11 @@ from pyplay.planning.record.pending_handlers import (
     write_pending,
 )
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
-from pyplay.playbook.addresses import SEPARATOR
+from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.report.names import ReporterChoice
 from pyplay.run.console import Console
 from pyplay.run.runs import run_playbooks
+from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -143,7 +144,18 @@ class PruneHandlers(Observer):
             for layer in ("facts", "set_facts", "include_vars"):
                 if values := store.layer(layer, host):
                     context.recorder.write(host, layer, copy(values))
+        # A removal is a change of its task, so a handler with `when: sites is changed` must run.
+        for host, name in self._registered_names():
+            if is_map(result := store.layer("set_facts", host).get(name)):
+                context.recorder.write(host, "set_facts", {name: {**result, "changed": True}})
         return nullcontext(replace(context, targeted=_no_task))
+
+    def _registered_names(self) -> set[tuple[str, str]]:
+        """Return the host and the `register` variable of each task that has lost a resource in this prune."""
+        tasks = self._remover.project.loader.tasks.values()
+        names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
+        claims = (claim for removal in self._remover.done for claim in removal.claims)
+        return {(claim.host, name) for claim in claims if (name := names.get(stable_address(claim.address)))}
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
         """Return the apply's answer instead of asking again."""
