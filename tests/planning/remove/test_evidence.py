@@ -234,3 +234,19 @@ def test_an_input_that_is_silently_missing_is_no_evidence(pyplay, lost, missing)
     apply(pyplay, "-iinventory")
     shutil.rmtree(pyplay.root / lost)
     check(judged(pyplay, "-iinventory"), {"live": missing})
+
+
+@pytest.mark.long
+def test_hosts_that_run_and_skip_a_looped_include_are_judged_apart(pyplay):
+    """The new task in the include may have taken over a file, but only on the host that runs it."""
+    include = {"include_tasks": "inner.yml", "loop": ["{{ probe.ping }}"], "when": "inventory_hostname in probe.ping"}
+    tasks = [
+        {"ping": {"data": "runs.conf"}, "register": "probe"},
+        include,
+        copy("{{ inventory_hostname }}", when="wanted"),
+    ]
+    write(pyplay, {"tasks": tasks})
+    pyplay.write({"inner.yml": "[debug: ]", "group_vars/all.yml": "wanted: true"})
+    apply(pyplay, "-iruns,skips")
+    pyplay.write({"inner.yml": json.dumps([copy("{{ item }}")]), "group_vars/all.yml": "wanted: false"})
+    check(judged(pyplay, "-iruns,skips"), {"runs": "may manage it", "skips": NOT_ASKED_FOR})
