@@ -13,6 +13,7 @@ from stopping_site import RUN, Site, gate, play, say
 
 from pyplay import api
 from pyplay.cli.edge import run_command
+from pyplay.history.origin import playbook_identity
 from pyplay.history.queries import later_changes
 
 DAY = 86400
@@ -191,6 +192,50 @@ def test_a_playbook_that_cannot_load_is_an_error_of_its_hosts(pyplay, rows, comm
     site.write(good)
     pyplay(*RUN)
     assert states(rows())["a"] == "ok"
+
+
+@pytest.fixture
+def has_run(pyplay, state):
+    """A project whose `site.yml` has succeeded long ago."""
+    Site(pyplay).write(play({"debug": {}}))
+    record(state, "0", {"Task": dict.fromkeys("abc", "ok")}, 1000, **site_head(pyplay))
+
+
+def site_head(pyplay):
+    return {"identities": [playbook_identity(str(pyplay.root / "site.yml"))]}
+
+
+@pytest.mark.usefixtures("has_run")
+@pytest.mark.parametrize(
+    ("files", "words"),
+    [
+        pytest.param({"hosts": "[web"}, RUN, id="an inventory that only warns"),
+        pytest.param({"hosts": "[web", "ansible.cfg": "[inventory]\nunparsed_is_failed=true"}, RUN, id="inventory"),
+        pytest.param({"ansible.cfg": "junk"}, RUN, id="ansible.cfg"),
+        pytest.param({}, ("apply", *RUN, "--auto-approve", "--vault-password-file", "gone"), id="apply"),
+        pytest.param({}, (*RUN, "mistyped.yml"), id="a missing playbook"),
+    ],
+)
+def test_a_run_that_could_not_start_is_shown_once(pyplay, state, status, files, words) -> None:
+    assert status("-i", "a,b", "--exit-code").code == 0
+    pyplay.write(files)
+    pyplay(*words)
+    pyplay.write({"ansible.cfg": ""})
+    done = status("-i", "a,b", "--exit-code")
+    assert (done.code, done.out.count("could not start")) == (2, 1)
+    assert "2 hosts: 2 ok.\nThe latest run of site.yml" in done.out
+    assert "pyplay_playbook_not_started{" in status("-i", "a,b", "--format", "prometheus").out
+    record(state, "1", {"Task": {"a": "ok"}}, time.time(), **site_head(pyplay))
+    assert status("-i", "a,b", "--exit-code").code == 0
+
+
+@pytest.mark.usefixtures("has_run")
+def test_a_failed_start_respects_check_mode_and_the_history_setting(pyplay, status) -> None:
+    assert pyplay(*RUN, "--check", "-e", "@gone").code
+    pyplay.write({"ansible.cfg": "[defaults]\nforks=x\n[pyplay]\nhistory=false"})
+    assert pyplay(*RUN).code
+    pyplay.write({"ansible.cfg": ""})
+    assert status("-i", "a,b", "--exit-code").code == 0
 
 
 @pytest.mark.long

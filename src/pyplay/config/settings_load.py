@@ -60,13 +60,14 @@ class LoadedSettings:
 
 
 def read_settings(
-    table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True
+    table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True, with_file: bool = True
 ) -> LoadedSettings:
     """Return the values of all settings in `table`. Raises OptionsError with every error found.
 
     If `whole` is true, `table` holds all of our settings, so any other key in the `[pyplay]` section is an error.
+    Unless `with_file`, only the environment is read.
     """
-    path, warnings = find_config(environ, cwd)
+    path, warnings = find_config(environ, cwd) if with_file else (None, [])
     config = read_config(path) if path else {}
     loaded = LoadedSettings(config_file=path)
     errors: list[Diagnostic] = []

@@ -9,7 +9,7 @@ from pyplay.flows.loading import load
 from pyplay.planning.modes import guard_mode, plain_mode
 from pyplay.resume.tracking import tracked
 from pyplay.run.opening import open_project
-from pyplay.run.remembering import remembered
+from pyplay.run.remembering import Remembering
 from pyplay.source.paths import directories_with_ledger
 
 if TYPE_CHECKING:
@@ -26,8 +26,12 @@ if TYPE_CHECKING:
 
 def run(request: RunRequest, caller: Caller) -> int:
     """Run the playbooks of `request`, and return the exit code. Raises AuthorError."""
-    project, console = open_project(request, caller)
-    return remembered(project, console, "run", partial(_run, project, console))
+    with Remembering() as history:
+        history.expect(request, "run")
+        project, console = open_project(request, caller)
+        history.watch(project, console, "run")
+        with console.logging_errors():
+            return history.ended(_run(project, console))
 
 
 def _run(project: Project, console: Console) -> int:

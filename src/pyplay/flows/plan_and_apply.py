@@ -115,6 +115,7 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
             proposal, watch = restore(path), partial(history.watch, kind="apply", words=("apply", path))
             run = request_of(proposal.options, request.overrides or {})
             return history.ended(carry_out(proposal, run, request, caller, watch))
+        history.expect(request.run, "apply")
         code = _plan_and_apply(request.run, request, caller, partial(history.watch, kind="apply"))
         return history.ended(1, "declined") if code is None else history.ended(code)
 

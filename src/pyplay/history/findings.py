@@ -7,7 +7,7 @@ A *finding* is about one aspect of a host, and the newest finding of each aspect
 - `CHECK`: the number of tasks that would change something, according to a plan or check mode;
 - `DRIFT`: the number of resources that have drifted, whatever their playbook;
 - `ERROR`: 1 if an error has ended a run that might have reached the host. Without a playbook, it is about the update of
-  a `pull`, and 0 once that works again;
+  a `pull`, and 0 once that works again. Without a host, the run could not even tell its hosts;
 - `HANDLER` and a handler's key: its name as the result, and a count of 1 while it is pending.
 
 A success needs evidence: the run has succeeded, or it has named its unfinished hosts and this is none of them.
@@ -73,8 +73,8 @@ class _Log:
             self.playbooks = [[name, *playbook_identity(str(PurePath(directory, name)))] for name in names]
 
     def _name(self, host: str) -> str:
-        """Return the name under which the team knows `host`. In a `pull`, every machine is `localhost`."""
-        return self._own_name if self._own_name and host in ("localhost", "127.0.0.1") else host
+        """Return the name under which the team knows `host`. A `pull` is about its own machine alone."""
+        return self._own_name if self._own_name and host in ("localhost", "127.0.0.1", "") else host
 
     def handlers_of(self, path: str) -> Iterator[tuple[str, str, str, int]]:
         for playbook, host, key, name, is_pending in self._tables.get("handlers", ()):
@@ -85,7 +85,7 @@ class _Log:
         has_ended = path and self._span(path)[1]
         for playbook, host, has_failed in () if has_ended else self._tables.get("errors", ()):
             if playbook == path:
-                yield self._name(host), ERROR, self._outcome, int(has_failed)
+                yield self._name(host), ERROR, "error" if path else self._outcome, int(has_failed)
 
     def results_of(self, path: str) -> Iterator[tuple[str, str, str, int]]:
         """Yield the host, aspect, result and number of each finding about the playbook at `path`."""

@@ -170,6 +170,14 @@ class HistoryRecorder(Reporter):
         for host in hosts:
             self.journal.add("errors", self._name(playbook), self._name(host), has_failed)
 
+    def start_failed(self, playbook: str) -> None:
+        """Record that `playbook` could not start, and that the hosts which it was meant for are unknown."""
+        self.journal.add("errors", self._name(playbook), "", True)  # noqa: FBT003  # a column
+
+    def has_reached(self, hosts: Iterable[str]) -> bool:
+        """Whether a play has started for one of `hosts`."""
+        return not self._known_hosts.isdisjoint(hosts)
+
     def drift_found(self, host: str, result: str, resources: int) -> None:
         """Record how a check for drift has ended on `host`, and the number of `resources` that have drifted."""
         self._add_addresses([host])

@@ -15,7 +15,7 @@ from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     Aspects = dict[str, sqlite3.Row]  # the newest finding of each aspect
 
@@ -77,13 +77,29 @@ def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, str], wanted:
     if wanted.with_recent:
         _add_recent(database, rows, addresses)
     totals = {state: len({row["host"] for row in rows.values() if state in row["states"]}) for state in STATES}
+    shows_errors = not wanted.states or "error" in wanted.states
+    not_started = [*_not_started(database, latest)] if shows_errors else []
     return {
         "format_version": FORMAT_VERSION,
-        "has_problems": any(totals[state] for state in PROBLEMS),
+        "has_problems": bool(not_started) or any(totals[state] for state in PROBLEMS),
         "hosts": len({host for host, _ in rows}),
         "totals": totals,
+        "not_started": not_started,
         "rows": [*rows.values()],
     }
+
+
+def _not_started(database: sqlite3.Connection, latest: Mapping[str, Mapping[int, Aspects]]) -> Iterator[Document]:
+    """Yield the playbooks that have failed to start since they last ran on any of the hosts in `latest`.
+
+    A playbook that has never run there, such as a mistyped one, is none of them.
+    """
+    query = "SELECT * FROM latest JOIN playbooks USING (playbook) WHERE aspect = ? AND host = '' ORDER BY project, path"
+    for error in database.execute(query, (ERROR,)):
+        of_hosts = (playbooks.get(error["playbook"], {}) for playbooks in latest.values())
+        times = [aspects[RUN]["began"] for aspects in of_hosts if RUN in aspects]
+        if times and max(times) < error["began"]:
+            yield {"project": error["project"] or None, "playbook": error["path"], "run": _run(error)}
 
 
 def _chosen(playbooks: Mapping[int, tuple[str, str]], patterns: Sequence[str]) -> set[int]:

@@ -20,7 +20,7 @@ _TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST S
 
 
 def table_lines(status: Document, paint: Paint) -> Iterator[str]:
-    """Yield the table, and a line with the totals."""
+    """Yield the table, a line with the totals, and one for each playbook that could not start."""
     rows = status["rows"]
     namesakes = Counter(playbook for _, playbook in {(row["project"], row["playbook"]) for row in rows})
     cells = [_cells(row, with_project=namesakes[row["playbook"]] > 1) for row in rows]
@@ -32,6 +32,15 @@ def table_lines(status: Document, paint: Paint) -> Iterator[str]:
     totals = ", ".join(f"{count} {state}" for state, count in status["totals"].items() if count)
     yield ""
     yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}."
+    yield from (paint(line, "error") for line in not_started_lines(status))
+
+
+def not_started_lines(status: Document) -> Iterator[str]:
+    """Yield a sentence for each playbook whose latest run could not start."""
+    for entry in status["not_started"]:
+        run = entry["run"]
+        origin = f"{local_time(run['began'])[:-3]}, {run['user']}"
+        yield f"The latest run of {entry['playbook']} ({origin}) could not start: see `pyplay runs show {run['id']}`."
 
 
 def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
@@ -85,14 +94,14 @@ _METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (
 
 def prometheus_lines(status: Document) -> Iterator[str]:
     """Yield gauges in Prometheus's text format. They have no timestamps, which the textfile collector refuses."""
-    labelled = [
-        (",".join(f'{key}="{_label(row[key] or "")}"' for key in ("host", "project", "playbook")), row)
-        for row in status["rows"]
-    ]
+    labelled = [(_labels(row, "host", "project", "playbook"), row) for row in status["rows"]]
     yield from _heading("status_complete", "Whether the shared history, if there is one, could be read.")
     yield f"pyplay_status_complete {int(status['complete'])}"
     yield from _heading("hosts", "Hosts that are in this state with some playbook.")
     yield from (f'pyplay_hosts{{state="{state}"}} {status["totals"][state]}' for state in STATES)
+    yield from _heading("playbook_not_started", "1 for each playbook whose latest run could not start.")
+    for entry in status["not_started"]:
+        yield f"pyplay_playbook_not_started{{{_labels(entry, 'project', 'playbook')}}} 1"
     yield from _heading("host_state", "1 for each state that the host is in.")
     for labels, row in labelled:
         yield from (f'pyplay_host_state{{{labels},state="{state}"}} 1' for state in row["states"])
@@ -103,6 +112,10 @@ def prometheus_lines(status: Document) -> Iterator[str]:
 
 def _heading(name: str, meaning: str) -> tuple[str, str]:
     return f"# HELP pyplay_{name} {meaning}", f"# TYPE pyplay_{name} gauge"
+
+
+def _labels(entry: Document, *keys: str) -> str:
+    return ",".join(f'{key}="{_label(entry[key] or "")}"' for key in keys)
 
 
 def _label(text: str) -> str:

@@ -40,11 +40,16 @@ def remembered(
 
 
 class Remembering:
-    """A context that records one command. It records nothing until `watch` is called."""
+    """A context that records one command. It records nothing until `expect` or `watch` is called."""
 
     def __init__(self) -> None:
         self._run: _WatchedRun | None = None
         self._ending: tuple[str, int | None, str] = "error", None, ""
+        self._expected: tuple[RunRequest, str] | None = None
+
+    def expect(self, request: RunRequest, kind: str) -> None:
+        """Record the run of `request` even if an error comes before `watch`, as with a broken `ansible.cfg`."""
+        self._expected = request, kind
 
     def watch(self, project: Project, console: Console, kind: str, words: Sequence[str] | None = None) -> None:
         """Record what `console` reports, in place of anything before: an apply replaces the plan that it has made.
@@ -54,6 +59,7 @@ class Remembering:
         """
         if self._run is not None:
             self._run.recorder.discard()
+        self._expected = None
         is_recorded = project.settings.history and not is_root_in_users_home()
         self._run = _WatchedRun(project, console, kind, words) if is_recorded else None
 
@@ -101,8 +107,17 @@ class Remembering:
             self._ending = (
                 ("interrupted", None, "Its output was closed.") if is_output_closed(error) else ("error", None, "")
             )
+        if self._expected is not None and isinstance(error, AuthorError):
+            self._ending = "error", None, f"The run could not start: error[{error.diagnostics[0].code}]."
+            self._watch_unopened(*self._expected)
         if self._run is not None:
             self._run.end(*self._ending, error)
+
+    def _watch_unopened(self, request: RunRequest, kind: str) -> None:
+        with suppress(AuthorError, OSError, ImportError):  # the user is to see the run's own error
+            from pyplay.run.unopened import open_for_history  # noqa: PLC0415  # only after an error; needs SQLite
+
+            self.watch(*open_for_history(request), kind)
 
 
 def runs_all_tasks(project: Project) -> bool:
@@ -210,8 +225,12 @@ class _WatchedRun:
             message = "\n".join(diagnostic.message for diagnostic in error.diagnostics)
         elif error is not None and outcome == "error":
             message = str(error) if isinstance(error, PyplayError) else f"{type(error).__name__}: {error}"
-        if outcome == "error" and not isinstance(error, InventoryError):
-            self._note_missed_hosts()
+        is_real = self._kind in ("run", "apply") and not self._project.request.check
+        if is_real and self._has_lost_its_inventory():
+            summary = "An inventory source could not be read, and no host was reached."
+            self._note_missed([])
+        elif is_real and outcome == "error" and not self._words:
+            self._note_missed([] if isinstance(error, InventoryError) else self._possible_hosts())
         failure = self.recorder.end(outcome, code, summary=summary, error=self._project.secrets.mask(message))
         if failure is not None:
             self._remark(f"The run is not in the history: cannot write in {self._state}: {failure.strerror}")
@@ -226,18 +245,33 @@ class _WatchedRun:
         if settings.history_url:
             self._share()
 
-    def _note_missed_hosts(self) -> None:
-        """Record the hosts that a real run of playbooks might have reached. Those of its plays may be unknown."""
+    def _has_lost_its_inventory(self) -> bool:
+        """Whether a source is unreadable, and no host was reached. As in Ansible, such a run only warns and exits 0."""
+        inventory = vars(self._project).get("inventory")  # the run may have ended before it was loaded
+        if inventory is None or all(inventory.parsed.values()):
+            return False
+        return not self.recorder.has_reached(inventory.hosts)
+
+    def _possible_hosts(self) -> list[str]:
+        """Return the hosts within `--limit`, or none if they are unknown. The plays may be unknown in any case."""
         from pyplay.inventory.patterns import names_within  # noqa: PLC0415  # not before the zygote is forked
 
         project = self._project
-        is_real = self._kind in ("run", "apply") and not (self._words or project.request.check)
-        if is_real and all(map(os.path.isfile, project.request.playbooks)):  # a mistyped name is worth no inventory
-            project.send_warnings_to(lambda _: None)  # the inventory's would distract from the error
-            with suppress(AuthorError):  # the inventory is broken, too
-                hosts = [*names_within(project.inventory, project.options.limit or "all")]
-                for playbook in project.request.playbooks:
-                    self.recorder.error_changed(playbook, hosts, has_failed=True)
+        if not all(map(os.path.isfile, project.request.playbooks)):  # a mistyped name is worth no inventory
+            return []
+        project.send_warnings_to(lambda _: None)  # the inventory's would distract from the error
+        try:
+            return [*names_within(project.inventory, project.options.limit or "all")]
+        except AuthorError:  # the inventory is broken, too
+            return []
+
+    def _note_missed(self, hosts: Sequence[str]) -> None:
+        """Record an error for `hosts`. Without any, it counts for the playbooks as a whole."""
+        for playbook in self._project.request.playbooks:
+            if hosts:
+                self.recorder.error_changed(playbook, hosts, has_failed=True)
+            else:
+                self.recorder.start_failed(playbook)
 
     def _share(self) -> None:
         from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history

@@ -26,7 +26,7 @@ _OPTIONS = (
     o.option("--format", "form", type=click.Choice(_FORMATS), metavar="FORMAT", help=f"One of {', '.join(_FORMATS)}."),
     o.option("--json", "as_json", is_flag=True, help="The same as --format json."),
     o.option("-o", "--out", default="-", metavar="FILE", help="Replace this file, all at once."),
-    o.option("--exit-code", is_flag=True, help="Exit with 2 if a host that is shown has a problem."),
+    o.option("--exit-code", is_flag=True, help="Exit with 2 if a problem is shown."),
 )
 
 

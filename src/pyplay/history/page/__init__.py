@@ -15,7 +15,7 @@ from importlib.resources import files
 from string import Template
 from typing import TYPE_CHECKING, Any
 
-from pyplay.history.status_text import notes, table_lines
+from pyplay.history.status_text import not_started_lines, notes, table_lines
 from pyplay.history.text import LOCKED, show_lines
 
 if TYPE_CHECKING:
@@ -47,6 +47,7 @@ def fleet_page(status: Document) -> str:
         for row in status["rows"]
     ]
     fleet = {key: value for key, value in status.items() if key != "rows"} | {"time": datetime.now(UTC).isoformat()}
+    fleet["not_started"] = [*not_started_lines(status)]
     data = {"fleet": fleet, "rows": rows, "runs": [dict(items) for items in runs]}
     return _page("fleet", "pyplay status", table_lines(status, lambda text, _: text), data)
 
