@@ -10,14 +10,16 @@ from __future__ import annotations
 
 from collections import defaultdict
 from functools import cache
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.ledger.receipts import portable_arguments
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.record.known_claims import entries_in, is_reliable
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -25,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class _RecordedCall(NamedTuple):
-    """The arguments with which `claim` was last applied to `entry`. For `is_in_effect`, see `_still_in_effect`."""
+    """The arguments with which `claim` was last applied to `entry`. It `is_in_effect` if nothing has undone it."""
 
     args: ModuleOptions
     entry: LedgerEntry
@@ -62,10 +64,14 @@ class AppliedCalls:
         if machine not in self._calls:
             calls = self._calls[machine] = defaultdict[tuple[str, ...], list[_RecordedCall]](list)
             arguments_of = cache(self._ledger.arguments)
-            for entry in entries_in(self._ledger, machine):
+            entries = entries_in(self._ledger, machine)
+            shared = _shared_files(entries) | _shared_trees(entries, arguments_of)
+            for entry in entries:
+                is_shared = entry.key.id.file in shared
                 for claim, is_in_effect in _still_in_effect(entry):
                     if claim.stack == self._stack and (args := arguments_of(claim.arguments)) is not None:
-                        calls[*claim.claimant, _path_in(args)].append(_RecordedCall(args, entry, claim, is_in_effect))
+                        call = _RecordedCall(args, entry, claim, is_in_effect and not is_shared)
+                        calls[*claim.claimant, _path_in(args)].append(call)
         return self._calls[machine]
 
 
@@ -74,17 +80,44 @@ def _path_in(args: ModuleOptions) -> str:
     return str(args.get("dest") or args.get("path"))
 
 
+def _shared_files(entries: Sequence[LedgerEntry]) -> set[str]:
+    """Return the paths that different calls manage, as a whole or in part. Only the host knows whose work has lasted.
+
+    A link may have replaced a copied file, or a copy may have overwritten a line, although they share no attribute.
+    """
+    calls: defaultdict[str, set[str]] = defaultdict(set)
+    for entry in entries:
+        calls[entry.key.id.file].update(claim.arguments for claim in entry.claims if not claim.implied)
+    return {path for path, digests in calls.items() if path.startswith("/") and len(digests) > 1}
+
+
+def _shared_trees(entries: Sequence[LedgerEntry], arguments_of: Callable[[str], ModuleOptions | None]) -> set[str]:
+    """Return the paths that lie in another call's tree, such as that of `unarchive` or `recurse`, and its top."""
+    claims = [(entry.key.id, claim) for entry in entries for claim in entry.claims if not claim.implied]
+    trees = {
+        resource.file: claim.arguments
+        for resource, claim in claims
+        if kind_of(resource.kind).is_tree or (arguments_of(claim.arguments) or {}).get("recurse")
+    }
+    shared: set[str] = set()
+    for resource, claim in claims if trees else ():
+        for directory in map(str, PurePosixPath(resource.file).parents):
+            if directory in trees and trees[directory] != claim.arguments:
+                shared |= {directory, resource.file}
+    return shared
+
+
 def _still_in_effect(entry: LedgerEntry) -> Iterator[tuple[Claim, bool]]:
     """Yield each claim, and whether the resource is still as its task has left it.
 
-    If one task gives a file mode 0600 and a later one 0644, the first is no longer in effect: it changes the file again
-    in every run. Neither is a task that creates a file which a later one removes.
+    If one task stops a service and a later one starts it, the first is no longer in effect: it stops the service again
+    in every run. Neither is a task that installs a package which a later one removes.
     """
     exists = entry.attributes is not None
     # By attribute, the later calls that set it. A call is known by the digest of its arguments.
     later_calls: defaultdict[str, set[str]] = defaultdict(set)
     for claim in reversed(entry.claims):
-        managed = claim.watched  # the attributes that the task sets, such as ("mode", "owner", "type")
+        managed = claim.watched  # the attributes that the task sets, such as ("shell", "uid")
         is_overridden = any(call != claim.arguments for name in _overriding(managed) for call in later_calls[name])
         yield claim, claim.present == exists and not is_overridden
         for name in managed:
@@ -94,9 +127,7 @@ def _still_in_effect(entry: LedgerEntry) -> Iterator[tuple[Claim, bool]]:
 def _overriding(managed: Sequence[str]) -> set[str]:
     """Return the attributes by which a later task would override one that sets the `managed` attributes."""
     # A task that appends a user to the group adm manages `groups:adm`. Setting the whole of `groups` undoes that.
-    names = {name.partition(":")[0] for name in managed}
-    # Every task on a path manages its type (file, directory or link). If that counted, any two would be in conflict.
-    return names - {"type"}
+    return {name.partition(":")[0] for name in managed}
 
 
 def _unchanged_resource(entry: LedgerEntry) -> Resource:
