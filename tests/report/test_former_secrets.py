@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.report.former_secrets import FORMER, FormerSecrets
+from pyplay.report.former_secrets import FORMER, HAD_SECRET, POSSIBLE, FormerSecrets
 
 
 def mask(text):
@@ -85,3 +85,31 @@ def test_the_line_of_a_task_with_no_log_is_not_another_tasks_context(pyplay):
     write(pyplay, secret, "lineinfile: {path: env, regexp: ^PORT=, line: PORT=2}")
     text = pyplay("apply", "site.yml", "--auto-approve", "--diff").out
     assert (text.count("+PORT=2"), text.count("(line 2 is hidden)"), "sesame" in text) == (2, 2, False), text
+
+
+@pytest.mark.long
+def test_a_deleted_secret_is_hidden_if_the_ledger_knows_that_the_file_had_one(pyplay):
+    write(pyplay, "template: {src: env.j2, dest: ./new}")
+    pyplay.write({"env.j2": "PORT=1\nA={{ 'sesame-one' | register_secret }}\nB={{ 'sesame-two' | register_secret }}\n"})
+    assert pyplay("apply", "site.yml", "--auto-approve").code == 0
+    pyplay.write({"env.j2": "PORT=2\nA={{ 'sesame-one' | register_secret }}\n"})
+    text = pyplay("plan", "site.yml", "-o", "x.plan").out + pyplay("apply", "x.plan", "--diff").out
+    assert "sesame" not in text
+    assert (text.count("-PORT=1"), text.count(f"-{POSSIBLE}")) == (2, 2), text
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "shown"),
+    [
+        pytest.param("export A=old|export B=1|k=*", "export B=2|k=*", "?|export B=1|k=*", id="deleted"),
+        pytest.param("a=old|k=*", "a=''|k=*", "a=?|k=*", id="emptied"),
+        pytest.param("k=old|k=*", "k=*", "?|k=*", id="one of two"),
+        pytest.param("stays|k old", "stays|k $KEY", "stays|k ?", id="the last secret"),
+        pytest.param("old|k=*", "word|k=*", "?|k=*", id="no key"),
+    ],
+)
+def test_the_lines_that_a_file_with_a_secret_loses(before, after, shown):
+    table = str.maketrans({"|": "\n", "*": "sesame", "?": POSSIBLE})
+    diff, former = {"before": before.translate(table), "after": after.translate(table)}, FormerSecrets()
+    former.learn([{**diff, HAD_SECRET: True}], mask)
+    assert former.hidden_in({side: mask(text) for side, text in diff.items()})["before"] == mask(shown.translate(table))

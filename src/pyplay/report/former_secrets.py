@@ -26,6 +26,9 @@ if TYPE_CHECKING:
     Diff = Mapping[str, Any]
 
 FORMER = "(former secret)"
+POSSIBLE = "(possible secret)"
+HAD_SECRET = "_had_secret"  # noqa: S105  # a key
+"""The key with which a plan marks a diff if, according to the ledger, a secret was written to its file."""
 
 
 class FormerSecrets:
@@ -36,17 +39,21 @@ class FormerSecrets:
 
     def __init__(self) -> None:
         self._by_file = defaultdict[str, dict[str, str]](dict)
+        self._deleted = defaultdict[str, dict[str, str]](dict)  # lines that only may hold one
         self._private_files = set[str]()
 
     def __bool__(self) -> bool:
-        return bool(self._by_file or self._private_files)
+        return bool(self._by_file or self._deleted or self._private_files)
 
     def learn(self, diffs: Iterable[Diff], mask: Callable[[str], str]) -> None:
-        """Note the lines that the unmasked `diffs` replace with a secret."""
+        """Note the lines that the unmasked `diffs` replace with a secret, or delete from a file that had one."""
         for diff in filter(_has_texts, diffs):
             if (after := mask(diff["after"])) != diff["after"]:
                 old, new, written = (text.split("\n") for text in (mask(diff["before"]), after, diff["after"]))
                 self._by_file[mask(_file_of(diff))] |= _redactions(old, new, written)
+            if diff.get(HAD_SECRET):
+                deleted = _deletions(mask(diff["before"]), after, keeps_secrets=after != diff["after"])
+                self._deleted[mask(_file_of(diff))] |= deleted
 
     def hide_context(self, diffs: Iterable[Diff], mask: Callable[[str], str]) -> None:
         """Note that any unchanged line in the files of `diffs` may be a secret."""
@@ -57,6 +64,8 @@ class FormerSecrets:
         if not _has_texts(diff):
             return diff
         redactions = self._by_file.get(_file_of(diff), {})
+        if deleted := self._deleted.get(_file_of(diff)):  # another host may gain such a line, which is then shown
+            redactions = {line: deleted[line] for line in diff["before"].split("\n") if line in deleted} | redactions
         if _file_of(diff) in self._private_files:
             kept, old = set(diff["after"].split("\n")) - {""}, enumerate(diff["before"].split("\n"), 1)
             redactions = redactions | {line: f"(line {number} is hidden)" for number, line in old if line in kept}
@@ -127,6 +136,30 @@ def _redactions(old: Sequence[str], new: Sequence[str], written: Sequence[str]) 
         if (line not in new_lines or has_same_key) and not is_masked:
             redactions[line] = line[:common] + FORMER
     return redactions
+
+
+def _deletions(before: str, after: str, *, keeps_secrets: bool) -> dict[str, str]:
+    """Map the lines that a file with a secret loses to the text that may be shown of them.
+
+    Nothing tells which line had the secret. A setting that only gets another value, as from `port=80` to `port=81`, is
+    shown as long as the file `keeps_secrets` in other lines.
+    """
+    old, new = set(before.split("\n")), set(after.split("\n"))
+    new_values = dict(map(_key_and_value, sorted(new - old)))
+    redactions: dict[str, str] = {}
+    for line in filter(str.strip, old - new):
+        key, _ = _key_and_value(line)
+        if not key or key not in new_values:
+            redactions[line] = POSSIBLE
+        elif not (keeps_secrets and _first_word(new_values[key])):
+            redactions[line] = key + POSSIBLE
+    return redactions
+
+
+def _key_and_value(line: str) -> tuple[str, str]:
+    """Split `line` after its first `=` or `:`, or else after its first word. A single word is only a value."""
+    key = re.match(r"[^=:]*+[=:]|\s*+\S++\s", line)
+    return (key[0], line[key.end() :]) if key else ("", line)
 
 
 def _first_word(line: str) -> str:

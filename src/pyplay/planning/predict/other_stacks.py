@@ -8,6 +8,9 @@ A plan sees only its own tasks, so it would miss two things:
 - Another playbook has put a password into the file. This plan has never read that value, and cannot mask it. So the
   file's diff is not shown.
 - Another playbook writes other content to the file. The two would undo each other in every run, so the plan warns.
+
+Nor can a plan mask a secret that its own tasks have stopped writing. It marks the diffs of such files for
+`report.former_secrets`, which hides the lines that they delete.
 """
 
 from __future__ import annotations
@@ -21,6 +24,7 @@ from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.reports import key_of
+from pyplay.report.former_secrets import HAD_SECRET
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
@@ -49,6 +53,7 @@ class OtherStacks:
         self._plan, self._ledger, self._stack, self._report = plan, ledger, stack, warn
         self._warn = cache(self._warning)  # once for all hosts
         self._secret_files = cache(self._read_secret_files)
+        self._marked: dict[int, Step] = {}  # by the `id()` of the original, so that hosts keep sharing equal steps
 
     @cached_property
     def _planned(self) -> set[tuple[str, str]]:
@@ -69,22 +74,27 @@ class OtherStacks:
         return replace(self._plan, hosts={**self._plan.hosts, **hosts})
 
     def _shown(self, host: str, step: Step) -> Step:
-        """Return `step`. If one of its files may hold another task's secret, drop its diffs and warn."""
+        """Return `step`. If a file of it may hold a secret, mark its diffs, or drop them if it is another task's."""
         if not step.diffs or not (files := self._secret_files(step.scope or host)):
             return step
         paths = (path for each in (*step.resources, *step.preview) for path in (*each.writes, *each.reads))
-        if (cause := next((files[path] for path in paths if path in files), None)) is None:
+        reasons = [files[path] for path in paths if path in files]
+        if not reasons:
             return step
+        if not (cause := next(filter(None, reasons), "")):
+            diffs = tuple({**diff, HAD_SECRET: True} for diff in step.diffs)
+            return self._marked.setdefault(id(step), replace(step, diffs=diffs))
         message = f"the diff of '{step.name}' is not shown, because {cause}"
         self._warn("secret-in-file", message, "a plan can mask only the vault values that it has read")
         return replace(step, diffs=())
 
     def _read_secret_files(self, scope: str) -> Mapping[str, str]:
-        """Return the files that may hold a secret that the plan cannot mask, each with the reason to show."""
+        """Return the files that may hold a secret, each with the reason to show no diff of it, if there is one."""
         reasons: dict[str, str] = {}
         for entry in self._ledger.entries(scope).values():
             if SECRET_TEXT not in entry.secret:
                 continue
+            reasons.setdefault(entry.key.id.file, "")
             for claim in entry.claims:
                 if claim.implied or (claim.stack, claim.address) in self._planned:
                     continue
