@@ -171,6 +171,14 @@ def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> N
 
 
 @pytest.mark.slow
+def test_a_plain_run_leaves_the_trigger_of_a_value_to_the_apply(site: Site) -> None:
+    site.write(task("value", "pyplay.builtin.data", {"input": "{{ v }}"}, {}), file("b", replace_triggered_by="value"))
+    site.run(1)
+    assert "with --replace if" in site.run(2, ("site.yml",))
+    assert "-/+ path b" in site.run(2, PLAN)
+
+
+@pytest.mark.slow
 def test_a_trigger_outlasts_a_failed_apply_and_an_edit_stops_the_replacement(site: Site) -> None:
     breaks = {"shell": "cd {{ d }}; mv edit b; test ! -e broken", "changed_when": False}
     site.write(file("a", "{{ v }}"), breaks, file("b", replace_triggered_by="a"))

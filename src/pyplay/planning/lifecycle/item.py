@@ -194,7 +194,10 @@ class ItemRules:
             if name in rules.places and (requirement := self._unmet_requirement(name)):
                 message = f"'{name}' has no effect without {requirement}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
-                templar.notices.append(replace(warning, help="use `pyplay apply`"))
+                hint = "use `pyplay apply`"
+                if name == TRIGGERED_BY:  # the apply will find the watched task unchanged
+                    hint += ", with --replace if a task that it names has reported a change in this run"
+                templar.notices.append(replace(warning, help=hint))
         if rules.ignore_changes is not None:
             evaluated["ignore_changes"] = ignoring.ignored_options(templar, self._item.task, rules)
 
