@@ -8,8 +8,8 @@ Say that a `stat` follows the command, and then a `file` with `when: not result.
 as the command may create or remove the path. So the `file` is *undecided*. If the path exists now, the `file` is
 expected to be skipped.
 
-Templates see present values only inside `Assumptions.call`. What the item would do with them is its *preview*, while
-its *probe* is the check-mode call from which the step was made. The *forecast* holds the effects of earlier tasks.
+`reevaluation` does the evaluating, and gives each loop item a *preview* of what it would do. Here, those become the
+step's expectation, and the present values that later tasks see.
 
 An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply checks and does the same as
 it would without it, and names the change in its summary.
@@ -17,71 +17,47 @@ it would without it, and names the change in its summary.
 
 from __future__ import annotations
 
-from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Effect
-from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, Step, Verdict
+from pyplay.planning.model.steps import WHOLE_TASK, Expectation, Step
 from pyplay.planning.predict.predicted_results import facts_changed_by
 from pyplay.planning.predict.present_values import present_result, with_loop_variables
-from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear
-from pyplay.planning.predict.probes import will_be_disturbed
 from pyplay.planning.predict.read_only_tasks import is_declared, suggested_declaration
+from pyplay.planning.predict.reevaluation import Outcome, Reach, Reevaluation, facts_of
 from pyplay.planning.record.claiming import may_destroy
-from pyplay.planning.record.conditions import any_of, truth_of
-from pyplay.planning.record.recording import contacts_host
+from pyplay.planning.record.conditions import any_of
 from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import BlockingLookup
-from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.arguments import render_arguments
-from pyplay.tasks.loops import evaluate_loop
 from pyplay.templating.syntax import is_template
 from pyplay.templating.unknowns.present import Assumptions, Doubt, Present
 from pyplay.templating.unknowns.value import Unknown, unknown_in
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.planning.predict.predicted_results import ResultShape
+    from pyplay.planning.predict.preview import Preview
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.source.shapes import ModuleOptions, Result, Variables
-    from pyplay.templating.templar import Templar
-
-
-class Reach(NamedTuple):
-    """Whether the run gets as far as an item's own `when`: for certain, and if the host stays as it is now."""
-
-    is_certain: bool
-    expected: bool | None
-
-
-class _Outcome(NamedTuple):
-    """What one loop item is expected to do. `runs` is None if that is unknown even with present values."""
-
-    runs: bool | None
-    preview: Preview
-    templar: Templar
-    item_vars: Variables
+    from pyplay.source.shapes import Result
 
 
 class ExpectedItem:
     """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran."""
 
     def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach, shape: ResultShape) -> None:
-        self._shape = shape
-        self._step, self._probe, self._answer, self._reach = step, probe, answer, reach
+        self._step, self._probe, self._shape = step, probe, shape
+        self._reevaluation = Reevaluation(step, probe, answer, reach)
         self._item, self._task = probe.recorder.item, probe.recorder.item.task
-        self._outcomes: Sequence[_Outcome] | None = None  # None if the items of the loop are unknown
+        self._outcomes: Sequence[Outcome] | None = None  # None if the items of the loop are unknown
 
     # -- the step ------------------------------------------------------------------------------------------------
 
     async def completed_step(self, cause: str) -> Step:
         """Return the step with its expectation and preview. `cause` is the task that has unsettled its probe."""
         assumptions = Assumptions()
-        shown = self._outcomes = await self._evaluate(assumptions)
+        shown = self._outcomes = await self._reevaluation.outcomes(assumptions)
         expected = self._expectation()
         if expected is Expectation.RUNS:
             self._add_to_forecast()
@@ -91,7 +67,7 @@ class ExpectedItem:
             # A present value is outdated if the plan expects to change it. Such a value must not hide a step, so the
             # expectation was made without it. But a preview with it tells more than none.
             assumptions = Assumptions(Doubt.OUTDATED)
-            shown = await self._evaluate(assumptions) or shown
+            shown = await self._reevaluation.outcomes(assumptions) or shown
         if step.is_uncertain or assumptions.is_used:
             step = _with_previews(step, [each.preview for each in shown or ()])
         return replace(
@@ -157,122 +133,6 @@ class ExpectedItem:
             return ""
         return suggested_declaration(self._task)
 
-    # -- evaluating it again -------------------------------------------------------------------------------------
-
-    async def _evaluate(self, assumptions: Assumptions) -> list[_Outcome] | None:
-        """Return the outcome of each loop item that the step stands for, or None if the items are unknown."""
-        base = self._item.templar()
-        if (probed := self._from_probe()) is not None:
-            return [_Outcome(runs=True, preview=probed, templar=base, item_vars={})]
-        try:
-            items = assumptions.call(self._loop_variables, base)
-        except (AuthorError, BlockingLookup):
-            return [] if self._runs_without_items(base, assumptions) is False else None
-        outcomes: list[_Outcome] = []
-        facts: dict[str, Any] = {}  # each item of a `set_fact` sees what the earlier ones have set
-        for item_vars in items:
-            templar = base.with_vars({**facts, **item_vars})
-            runs, preview = self._runs(templar, assumptions), Preview()
-            has_own_step = self._step.item != WHOLE_TASK
-            if runs is not False or has_own_step:
-                with suppress(AuthorError, BlockingLookup):
-                    preview = await self._preview(templar, assumptions, runs=bool(runs))
-            facts.update(_facts_of(preview))
-            outcomes.append(_Outcome(runs, preview, templar, item_vars))
-        return outcomes
-
-    def _from_probe(self) -> Preview | None:
-        """Return what the item's own probe has found, unless present values or a run of the task would tell more."""
-        step, answer, forecast = self._step, self._answer, self._probe.forecast
-        if answer is None or step.is_uncertain or step.harmless:
-            return None
-        if step.verdict is Verdict.READ:
-            read = (each for call in self._probe.recorder.calls for each in call.resources)  # with links resolved
-            is_outdated = (
-                is_read_outdated(self._task, self._item.arguments or {}, forecast)
-                or any(map(forecast.expected.disturbs, read))
-                or may_appear(answer, forecast)
-            )
-            return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-        if step.verdict is Verdict.NONE:
-            if self._may_get_work():
-                return Preview(answer, is_outdated=True)
-            return Preview(answer, changes=False)
-        if self._probe.unknown_content is not None and not (step.replacement or step.recreated):
-            return None  # it was probed with a placeholder text, and the real one may be what the file has
-        if answer.get("skipped"):  # it has no check mode
-            is_command = traits_of(step.action).runs_command
-            return Preview(changes=True if is_command else None)
-        return Preview(answer, changes=True)
-
-    def _may_get_work(self) -> bool:
-        """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
-        step = self._step
-        # `_source` is the file on the controller from which a call takes its content.
-        sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
-        has_new_source = any(map(self._probe.journal.forecast(CONTROLLER).writes, sources))
-        if step.replacement or has_new_source:
-            return True
-        return will_be_disturbed(list(step.resources), self._probe.forecast.expected)
-
-    def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
-        """Return the variables of each loop item that the step stands for. `[{}]` keeps the item's own variables."""
-        position, unknown = self._step.item, unknown_in(self._item.item_vars)
-        if position == WHOLE_TASK:
-            return list(evaluate_loop(self._task, templar).variables())
-        if unknown is None or unknown.present is not None:
-            return [{}]
-        with suppress(AuthorError, BlockingLookup, IndexError):  # an item such as "/srv/{{ ansible_fqdn }}"
-            all_items = list(evaluate_loop(self._task, templar).variables())
-            return [all_items[position]]
-        return [{}]
-
-    def _runs_without_items(self, templar: Templar, assumptions: Assumptions) -> bool | None:
-        """Like `_runs`, with unknown loop variables. A false `when` often guards a loop that cannot be evaluated."""
-        control = self._task.loop_control
-        custom_names = (control.loop_var, control.index_var) if control else ()
-        names = ("item", "ansible_loop", *custom_names)
-        unknown = Unknown(self._step.reason, defined=True)
-        return self._runs(templar.with_vars({str(name): unknown for name in names if name}), assumptions)
-
-    def _runs(self, templar: Templar, assumptions: Assumptions) -> bool | None:
-        """Whether the item runs if the host stays as it is now, or None if that is unknown."""
-        if not self._step.is_uncertain:
-            return True
-        if self._reach.expected is False:
-            return False
-        with suppress(AuthorError, BlockingLookup):
-            holds = assumptions.call(truth_of, templar, self._task.when, "when")
-            if not isinstance(holds, Unknown):
-                return holds and self._reach.expected
-        return None
-
-    async def _preview(self, templar: Templar, assumptions: Assumptions, *, runs: bool) -> Preview:
-        """Return what one item would do now. Arguments with unknown values are rendered again with present ones."""
-        task, args = self._task, self._item.arguments
-        if args is None or unknown_in(args) is not None:
-            args = assumptions.call(render_arguments, task, templar, self._item.context.names)
-        if not contacts_host(task):
-            return self._computed(templar, args, assumptions) if runs else Preview()
-        previewer = Previewer(self._step, self._probe, assumptions, is_reached=self._reach.is_certain)
-        preview = await previewer.preview(templar, args, runs=runs)
-        # A replacement is a change even where the module finds none.
-        return replace(preview, answer=None, changes=None) if self._step.replacement else preview
-
-    def _computed(self, templar: Templar, args: ModuleOptions, assumptions: Assumptions) -> Preview:
-        """Return the outcome of an action that needs no host."""
-        name, success = traits_of(self._task.resolved_action).name, {"changed": False, "failed": False}
-        if name == "set_fact":
-            return Preview({**success, "ansible_facts": dict(args)}, changes=False)
-        if name == "assert":
-            that = args.get("that")
-            conditions = that if is_list(that) else [that]
-            if assumptions.call(truth_of, templar, conditions, "that") is True:
-                return Preview(success, changes=False)
-        if name == "include_vars" and self._answer is not None:
-            return Preview(self._answer, changes=False)
-        return Preview()
-
     # -- what later tasks see; call these after `completed_step` -------------------------------------------------
 
     def result(self, predicted: Unknown) -> Present | None:
@@ -305,16 +165,11 @@ class ExpectedItem:
             changed = facts_changed_by(self._probe.forecast.expected, str(fact_path or ""))
             is_changed = name.removeprefix("ansible_") in changed
             return before._replace(doubt=Doubt.OUTDATED) if before and is_changed else before
-        if not all(each.runs and name in _facts_of(each.preview) for each in running):
+        if not all(each.runs and name in facts_of(each.preview) for each in running):
             return None
         last = running[-1].preview  # it overwrites what the earlier items have set
         doubt = Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE
-        return Present(_facts_of(last)[name], doubt)
-
-
-def _facts_of(preview: Preview) -> Mapping[str, Any]:
-    facts = (preview.answer or {}).get("ansible_facts")
-    return facts if is_map(facts) else {}
+        return Present(facts_of(last)[name], doubt)
 
 
 def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:

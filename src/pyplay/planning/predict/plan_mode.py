@@ -24,7 +24,6 @@ from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRoun
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
-from pyplay.planning.predict.expectation import Reach
 from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
 from pyplay.planning.predict.lookups import PlannedLookups
 from pyplay.planning.predict.planned_conditions import PlannedConditions
@@ -32,6 +31,7 @@ from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.predict.present_values import with_loop_variables
 from pyplay.planning.predict.probed_item import ItemProbe
+from pyplay.planning.predict.reevaluation import Reach
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.conditions import any_of
 from pyplay.planning.record.recording import TaskRecorder, contacts_host

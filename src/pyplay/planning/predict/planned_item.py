@@ -27,7 +27,7 @@ from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable,
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, Forecast
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.predict.expectation import ExpectedItem, Reach
+from pyplay.planning.predict.expectation import ExpectedItem
 from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.item_draft import ItemDraft
 from pyplay.planning.predict.planned_conditions import PlannedConditions
@@ -56,6 +56,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.planning.predict.reevaluation import Reach
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.item_outcome import ItemOutcome
 
