@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.contract.interrupts import UNINTERRUPTED
 from pyplay.contract.outcome import without_internal_keys
 from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.playbook.keywords import TASK_FIELDS
@@ -59,21 +60,22 @@ class Results:
         result = self._context.changes.take(result, hosts)
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
-        self._context.observer.result_received(self._batch.iterator, task, result)
-        self._record(result, hosts)
-        if (
-            self._batch.vars_files is not None
-            and self._batch.vars_files.varying
-            and (result.store or result.register or result.register_vars)
-        ):
-            self._hosts_with_new_values.update(dict.fromkeys(hosts))
-        if self._count(task, result, hosts, count_as_failed=count_as_failed):
-            result = replace(result, rescued=True)
-        if not result.skipped and not result.unreachable and task.role is not None:
-            self._batch.iterator.use_role((result.host,), task.role)
-        if result.changed and not result.failed:
-            for name in result.notify:
-                self._notify(task, result, name)
+        with UNINTERRUPTED:  # a change must not be recorded without its notifications
+            self._context.observer.result_received(self._batch.iterator, task, result)
+            self._record(result, hosts)
+            if (
+                self._batch.vars_files is not None
+                and self._batch.vars_files.varying
+                and (result.store or result.register or result.register_vars)
+            ):
+                self._hosts_with_new_values.update(dict.fromkeys(hosts))
+            if self._count(task, result, hosts, count_as_failed=count_as_failed):
+                result = replace(result, rescued=True)
+            if not result.skipped and not result.unreachable and task.role is not None:
+                self._batch.iterator.use_role((result.host,), task.role)
+            if result.changed and not result.failed:
+                for name in result.notify:
+                    self._notify(task, result, name)
         if result.includes and (result.ignored or not result.failed):
             self.includes[result.host] = result.includes
             self._resolved[result.host] = result

@@ -14,6 +14,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.contract.executor import Notice, Progress, StoppedTask, WorkerLost
+from pyplay.contract.interrupts import UNINTERRUPTED
 from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 from pyplay.contract.terminal import Aborted, ControllerTerminal
 from pyplay.executor.frames import FrameReader, frame
@@ -252,15 +253,16 @@ class WorkerPool:
 
         Errors are ignored, because a dead worker is detected when `_read` gets end-of-file.
         """
-        with suppress(OSError):
+        with UNINTERRUPTED, suppress(OSError):  # after half a message, the worker could not read `CancelAll`
             worker.handle.socket.sendall(message)
 
     def _read(self, worker: _Worker) -> bool:
         """Handle what the worker has sent. Return False if it has exited."""
-        data = _receive(worker.handle.socket)
-        for payload in worker.reader.feed(data):
-            for message in self._codec.decode(payload):
-                self._handle_message(worker, message)
+        with UNINTERRUPTED:  # or results would be lost, and `cancel` might start to read in the middle of a message
+            data = _receive(worker.handle.socket)
+            for payload in worker.reader.feed(data):
+                for message in self._codec.decode(payload):
+                    self._handle_message(worker, message)
         return bool(data)
 
     def _learn_secrets(self, texts: Sequence[str]) -> None:

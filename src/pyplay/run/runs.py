@@ -144,7 +144,7 @@ def _run_plays(
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
     from pyplay.run.checks.static import check_plays  # noqa: PLC0415
     from pyplay.run.retry_files import RetryFiles  # noqa: PLC0415
-    from pyplay.run.signals import unwinding_on_signals  # noqa: PLC0415
+    from pyplay.run.signals import deferrable_ctrl_c, unwinding_on_signals  # noqa: PLC0415
     from pyplay.templating.watch import RenderWatch  # noqa: PLC0415
     from pyplay.variables.fact_cache import BoundedCache  # noqa: PLC0415
 
@@ -190,6 +190,7 @@ def _run_plays(
 
     with (
         unwinding_on_signals(close_history) as defer_signals,
+        deferrable_ctrl_c(),
         RenderWatch(project.settings.template_timeout).watching(),
         callbacks or nullcontext(),
         observing(context.observer) as combined_observer,

@@ -1,4 +1,4 @@
-"""Handle SIGTERM and SIGHUP: report the work done so far, then exit by the same signal."""
+"""Handle the signals that stop a run. After SIGTERM or SIGHUP, report the work done, then exit by the same signal."""
 
 from __future__ import annotations
 
@@ -9,12 +9,14 @@ import time
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
+from pyplay.contract.interrupts import UNINTERRUPTED
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from types import FrameType
 
 TERMINATING_SIGNALS = (signal.SIGTERM, signal.SIGHUP)
-"""The signals sent by a supervisor or a closing terminal. Python handles Ctrl-C itself."""
+"""The signals sent by a supervisor or a closing terminal."""
 
 _ONE_REQUEST_SECONDS = 0.5
 """Signals that follow each other within this time are one request. timeout(1) signals the process, then its group."""
@@ -46,7 +48,7 @@ def unwinding_on_signals(before_exit: Callable[[], None]) -> Generator[Callable[
         if not caught:
             caught.append((number, time.monotonic()))
             if is_stoppable:
-                raise Terminated(number)
+                UNINTERRUPTED.interrupt(Terminated(number))
         elif number == signal.SIGTERM and time.monotonic() - caught[0][1] > _ONE_REQUEST_SECONDS:
             signal.signal(number, signal.SIG_DFL)
             os.kill(os.getpid(), number)
@@ -69,3 +71,16 @@ def unwinding_on_signals(before_exit: Callable[[], None]) -> Generator[Callable[
             signal.signal(number, signal.SIG_DFL)
         if caught:
             os.kill(os.getpid(), caught[0][0])
+
+
+@contextmanager
+def deferrable_ctrl_c() -> Generator[None]:
+    """Within the block, Ctrl-C waits for the steps that are `UNINTERRUPTED`. Somebody else's handler stays."""
+    if signal.getsignal(signal.SIGINT) is not signal.default_int_handler:
+        yield
+        return
+    signal.signal(signal.SIGINT, lambda _number, _frame: UNINTERRUPTED.interrupt(KeyboardInterrupt()))
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGINT, signal.default_int_handler)

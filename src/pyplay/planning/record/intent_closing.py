@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class IntentCloser:
-    """Closes the intents of `run`, by what has happened since the last `close`. The caller fills in the attributes.
+    """Closes the intents of `run`, by what has happened since the last write. The caller fills in the attributes.
 
     Attributes:
         scopes: The machines and services whose intents are to be reviewed.
@@ -44,10 +44,8 @@ class IntentCloser:
         self.disconnected: set[str] = set()
 
     def close(self) -> None:
-        """Write the intents' new state, and start afresh. Raises LedgerError."""
+        """Write the intents' new state. Raises LedgerError."""
         update(self._ledger, self._closing_batch)
-        for news in (self.scopes, self.ended, self.unstarted, self.finished_jobs, self.disconnected):
-            news.clear()
 
     def left_to_jobs(self, scopes: Sequence[str]) -> Iterator[tuple[Key, Claim]]:
         """Yield each resource in `scopes` that an ended item has left to an async job, with that item's claim."""

@@ -18,6 +18,7 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.contract.interrupts import UNINTERRUPTED
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.ledger import machines
@@ -127,7 +128,7 @@ class LedgerRecorder(MachineTracker):
         # The identities that are not written yet: the first one under each name, and any further ones.
         self._first_identities: dict[str, Mapping[str, Any]] = {}
         self._later_identities: list[dict[str, Mapping[str, Any]]] = []
-        self._closer: IntentCloser | None = None  # made on first use, since only an apply has intents
+        self._closer: IntentCloser | None = None  # for the next write; only an apply has intents
         self._last_write = time.monotonic()
         # By host and file: the digest of the content that a task has overwritten, and that task's name.
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
@@ -163,10 +164,10 @@ class LedgerRecorder(MachineTracker):
         for name, identity in notes.machines:
             self._queue_identity(name, identity)
         super().result_received(result)
-        if notes.intent_scopes:
-            self._note_ended(result, notes)
         for report in notes.reports:
             self._queue_report(report)
+        if notes.intent_scopes:
+            self._note_ended(result, notes)
         if result.notify and not result.failed and notes.intent_scopes:
             return  # the engine has yet to notify the handlers, and until then only the intents record them
         if (
@@ -255,7 +256,8 @@ class LedgerRecorder(MachineTracker):
             if self._locks is not None and self._locks.retake_if_suspended():
                 self.on_waking()
         finally:
-            self._write_pending()
+            with UNINTERRUPTED:
+                self._write_pending()
         if self._locks is not None and self._locks.lost:
             message = "the apply has lost its locks and is stopping: they were unlocked, or their lease expired"
             raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
@@ -269,12 +271,14 @@ class LedgerRecorder(MachineTracker):
             for later in self._later_identities:
                 update(self._ledger, partial(machines.recording_batch, self._ledger, later, replaces=False))
             self._first_identities, self._later_identities = {}, []
+        # If the write fails, the news for the intents is dropped with the reports, so that no later flush closes them.
+        closer, self._closer = self._closer, None
         reports, self._pending_reports = self._pending_reports, []
         if reports:
             self._writer.write(reports)
-        if self._closer is not None and self._closer.scopes:
+        if closer is not None and closer.scopes:
             self.before_closing()
-            self._closer.close()
+            closer.close()
         self._last_write = time.monotonic()
 
 
