@@ -16,6 +16,6 @@ A prune goes through these modules in order:
 6. `orphan_search` collects the results of all machines, and `pruning` adds them to the plan.
 
 All commands then share the rest. `dispositions` decides whether a resource is removed, restored, forgotten or kept,
-`staying` keeps what other resources need, `order` sorts the removals, and `remover` tries them on the hosts and carries
-them out.
+`staying` keeps what other resources need, `order` sorts the removals, `probing` tries them on the hosts, and `remover`
+carries them out.
 """

@@ -29,6 +29,7 @@ from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.notifying import naming_handlers
+from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.reverting import (
     carry_out,
@@ -67,7 +68,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
                 for line in (_nothing_to_destroy(stack), *notes):
                     remover.print_line(line)
                 return history.ended(report_unsettled(remover, stack))
-            probed = remover.probe(remover.spare_shared(removals), diff=request.diff)
+            probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
             probed = selection.without_heirs(probed)
@@ -170,7 +171,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
         project.check_limit()
         stack, remover = stack_of(project), Remover(project, console, ledger)
         with _destroying(remover, stack, project_of(project), locks=False) as decided:
-            removals = remover.probe(remover.spare_shared(decided), diff=True)
+            removals = probe(remover, remover.spare_shared(decided), diff=True)
         notes = remover.notes() if ledger.scopes(stack) else (_nothing_to_destroy(stack),)
         notes += tuple(stack_notes(project, ledger, stack, decided))
         basis = Basis(
@@ -195,7 +196,7 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
         _refuse(stale_reasons(plan, ledger, trusts_unchanged=False))
         remover = Remover(project, console, ledger)
         with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
-            current = with_actions(remover.probe(remover.spare_shared(decided)))
+            current = with_actions(probe(remover, remover.spare_shared(decided)))
             _refuse(_differences(plan.orphans.removals, current))
             _refuse(outdated_removals(plan, ledger))
             code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack)

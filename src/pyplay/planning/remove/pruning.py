@@ -27,6 +27,7 @@ from pyplay.planning.remove.memberships import is_still_revoked
 from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
 from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.orphan_search import search_ledger
+from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
@@ -107,11 +108,11 @@ def _probe_removals(
         if removal.key not in replaced_keys or removal.disposition is Disposition.RELEASE
     )
     if not orphans.prunes:
-        probed_replaced = remover.probe(replaced) if replaced else ()
+        probed_replaced = probe(remover, replaced) if replaced else ()
         return replace(orphans, removals=others), probed_replaced
     _check_prevent_destroy(remover.ledger, others)
     _check_max_prune(remover.project, others)
-    probed = remover.probe([*replaced, *others], diff=True)
+    probed = probe(remover, [*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
         probed = tuple(
             removal if kind_of(removal.key.kind).is_part else replace(removal, diff=None) for removal in probed

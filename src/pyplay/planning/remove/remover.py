@@ -1,6 +1,6 @@
 """The controller's side of removals, which prune, destroy, undo and replacements share.
 
-A command first has its removals tried on the hosts in check mode (`Remover.probe`), so that the user approves what will
+A command first has its removals tried on the hosts in check mode (see `probing`), so that the user approves what will
 really happen. `Remover.carry_out` then makes them, and records them in the ledger and the history.
 
 No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
@@ -24,15 +24,14 @@ from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases, known_machines
-from pyplay.ledger.model import IDENTITY, Transaction
+from pyplay.ledger.model import Transaction
 from pyplay.ledger.resources.declarations import Declarations
-from pyplay.ledger.resources.kept import is_original_lost
-from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.outcomes import apply_probe, batch_of, dependents_named, without_claims
+from pyplay.planning.remove.history_steps import HistorySteps
+from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.report.shown import one_line
@@ -71,28 +70,8 @@ def _by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
     return _grouped(removals, lambda removal: removal.machine)
 
 
-def _step_name(removal: Removal) -> str:
-    """Return the name under which the history lists `removal`. It has the name of the task that is reverted."""
-    verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.disposition, "Revert")
-    claim = removal.claim
-    return verb if claim.secret else f"{verb}: {claim.title or claim.name or claim.action}"
-
-
-def _resources(removal: Removal) -> list[tuple[str, str]]:
-    """Return the kinds and names that the history has for `removal`. A part of a file goes by the file's path."""
-    if IDENTITY in removal.entry.secret:
-        return [("", "")]
-    kind, identity = removal.key.kind, removal.entry.shown.identity
-    belongs_to_file = kind_of(kind).is_part or kind == "acl"
-    if not belongs_to_file or not identity.startswith("/"):  # a user's crontab has no path
-        return [(kind, identity)]
-    path, _, selector = identity.partition("#")
-    file = ("path", path.replace("//23", "#"))  # an identity escapes a `#` in the path
-    return [file, (kind, selector)] if kind in ("mount", "sysctl") else [file]
-
-
 class Remover:
-    """Probes and carries out the removals of one command.
+    """Carries out the removals of one command.
 
     `settle` is a function that computes what a ledger entry becomes after its removal. The attribute `unknown_hosts`
     collects the hosts that have claims in the ledger but are not in the inventory, and `done` the removals that have
@@ -157,6 +136,10 @@ class Remover:
         """The ledger's record of each machine, by name."""
         return known_machines(self.ledger)
 
+    @cached_property
+    def _history(self) -> HistorySteps:
+        return HistorySteps(self.console, self.machines)
+
     def spare_shared(
         self,
         removals: Sequence[Removal],
@@ -176,54 +159,7 @@ class Remover:
             removals = keep_shared(removals, names, self.ledger.entries, plan)
         return removals
 
-    def _keep_if_undecryptable(self, removal: Removal) -> Removal:
-        """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
-        is_restored = removal.disposition is Disposition.RESTORE
-        undo_data = map(self.ledger.content, removal.kept)  # what was saved with each change that is reverted
-        if is_restored and any(map(is_original_lost, undo_data)):
-            reason = "its previous content is encrypted with another key"
-            return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
-        return removal
-
-    def probe(self, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
-        """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
-        outcomes: dict[Key, RemovalAnswer] = {}
-        removals = list(map(self._keep_if_undecryptable, removals))
-
-        def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
-            # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
-            missing = answers[-1] if answers[-1].status is Status.FAILED else RemovalAnswer(Status.FAILED, "no answer")
-            keys = [removal.key for removal in requested]
-            outcomes.update(dict.fromkeys(keys, missing))
-            outcomes.update(zip(keys, answers, strict=False))
-
-        self._direct_call(removals, on_outcomes, check=True, diff=diff)
-        staying = self._staying_dependents(removals, outcomes)
-        return tuple(
-            apply_probe(removal, outcomes[removal.key], staying) if removal.changes else removal for removal in removals
-        )
-
-    def _staying_dependents(
-        self, removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]
-    ) -> Mapping[Key, LedgerEntry]:
-        """Return the entries that stay in the ledger, and that need the resource of one of `removals`.
-
-        A host may answer that another resource needs the one to be removed, as with packages. That one is then kept
-        for the other's sake, and can go with it later.
-        """
-        dependents_by_key = {
-            removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
-        }
-        leaving: set[Key] = set()
-        for removal in removals:
-            # Its `neighbours` are managed resources that stay, as a service does whose package is to be removed.
-            is_held = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
-            if removal.is_work and not is_held:
-                leaving.add(removal.key)
-        dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
-        return self.ledger.find(list(dependents)) if dependents else {}
-
-    def _direct_call(
+    def call_machines(
         self,
         removals: Iterable[Removal],
         on_outcomes: Callable[[Sequence[Removal], Sequence[RemovalAnswer]], None],
@@ -276,11 +212,11 @@ class Remover:
         self._code = max(self._code, FAILED if failing else 0)
         for removal in removals:
             if removal.disposition is Disposition.FAIL:
-                self._add_to_history(removal, (), shown_reason(removal, removal.reason) or "it cannot be reverted")
+                self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it cannot be reverted")
         for group in by_machine.values():
             if not any(removal.changes for removal in group):  # this machine needs no call
                 self.record(group)
-        self._direct_call(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
+        self.call_machines(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
         changed = self._counts[Disposition.REMOVE] + self._counts[Disposition.RESTORE]
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
         is_limited = self.project.options.limit or self.unknown_hosts
@@ -307,8 +243,7 @@ class Remover:
         # Removals that change only the ledger are recorded only if the machine has completed all the others.
         self.record(by_machine[machine] if first_incomplete is None else done, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
-        for group in _grouped(changed, lambda removal: f"{removal.claim.host} {_step_name(removal)}").values():
-            self._add_to_history(group[0], [resource for removal in group for resource in _resources(removal)])
+        self._history.add_changes(changed)
         for outcome in answers:
             self._code = max(self._code, FAILED if outcome.halts else 0)
             for complaint in outcome.complaints:
@@ -327,18 +262,7 @@ class Remover:
             reason = shown_reason(replace(removal, disposition=Disposition.FAIL), outcome.reason)
         self._code = max(self._code, code)
         self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {reason}")
-        self._add_to_history(removal, (), reason or problem)
-
-    def _add_to_history(self, removal: Removal, resources: Sequence[tuple[str, str]], failure: str = "") -> None:
-        if self.console.history is None:
-            return
-        host, claim = removal.machine, removal.claim
-        if host == CONTROLLER and claim.host not in self.machines:  # the host is this machine, under another name
-            host = claim.host
-        changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
-        if failure:
-            failure = f"{describe(removal.entry)}: {failure}"
-        self.console.history().reverted(host, _step_name(removal), claim.action, changes, failure)
+        self._history.add_failure(removal, reason or problem)
 
     def report_deviation(self, text: str) -> None:
         """Report a deviation from the plan, and set the exit code accordingly."""

@@ -16,6 +16,7 @@ from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.notifying import naming_handlers
+from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.reverting import (
     carry_out,
@@ -55,7 +56,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) 
             removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
             who = run.body["who"]
             remover.print_line(f"Run {run.name} of {stack}, by {who}. Commands and handlers cannot be undone.")
-            probed = remover.probe(remover.spare_shared(removals), diff=request.diff)
+            probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(naming_handlers(map(_kept_instead_of_forgotten, probed)), undoing=True)
             code = confirm(remover, probed, "undo", ask=not auto_approve)
             is_approved = code is None

@@ -1,0 +1,67 @@
+"""Add removals to the history of runs, as steps that are named after the tasks which they revert."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import IDENTITY
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.steps import CONTROLLER
+from pyplay.planning.remove.dispositions import describe
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Sequence
+
+    from pyplay.run.console import Console
+
+
+class HistorySteps:
+    """Writes to the history of `console`, if it has one. `machines` are the names of the ledger's machines."""
+
+    def __init__(self, console: Console, machines: Collection[str]) -> None:
+        self._console, self._machines = console, machines
+
+    def add_changes(self, removals: Iterable[Removal]) -> None:
+        """Add `removals`, which have changed one machine. Those of the same host and task make one step."""
+        steps: defaultdict[tuple[str, str], list[Removal]] = defaultdict(list)
+        for removal in removals:
+            steps[removal.claim.host, _step_name(removal)].append(removal)
+        for group in steps.values():
+            self._add_step(group[0], [resource for removal in group for resource in _resources(removal)])
+
+    def add_failure(self, removal: Removal, reason: str) -> None:
+        """Add `removal` as a step that has failed."""
+        self._add_step(removal, (), reason)
+
+    def _add_step(self, removal: Removal, resources: Sequence[tuple[str, str]], failure: str = "") -> None:
+        if self._console.history is None:
+            return
+        host, claim = removal.machine, removal.claim
+        if host == CONTROLLER and claim.host not in self._machines:  # the host is this machine, under another name
+            host = claim.host
+        changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
+        if failure:
+            failure = f"{describe(removal.entry)}: {failure}"
+        self._console.history().reverted(host, _step_name(removal), claim.action, changes, failure)
+
+
+def _step_name(removal: Removal) -> str:
+    """Return the name under which the history lists `removal`. It has the name of the task that is reverted."""
+    verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.disposition, "Revert")
+    claim = removal.claim
+    return verb if claim.secret else f"{verb}: {claim.title or claim.name or claim.action}"
+
+
+def _resources(removal: Removal) -> list[tuple[str, str]]:
+    """Return the kinds and names that the history has for `removal`. A part of a file goes by the file's path."""
+    if IDENTITY in removal.entry.secret:
+        return [("", "")]
+    kind, identity = removal.key.kind, removal.entry.shown.identity
+    belongs_to_file = kind_of(kind).is_part or kind == "acl"
+    if not belongs_to_file or not identity.startswith("/"):  # a user's crontab has no path
+        return [(kind, identity)]
+    path, _, selector = identity.partition("#")
+    file = ("path", path.replace("//23", "#"))  # an identity escapes a `#` in the path
+    return [file, (kind, selector)] if kind in ("mount", "sysctl") else [file]

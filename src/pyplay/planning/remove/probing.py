@@ -1,0 +1,71 @@
+"""*Probe* removals: try them on their hosts in check mode, so that the user approves what will really happen.
+
+The ledger can only propose a removal. The host knows whether the resource has been edited, or is still needed.
+"""
+
+from __future__ import annotations
+
+from itertools import chain
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.resources.kept import is_original_lost
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
+from pyplay.planning.remove.outcomes import apply_probe, dependents_named
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.remove.remover import Remover
+
+
+def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
+    """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
+    outcomes: dict[Key, RemovalAnswer] = {}
+    removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
+
+    def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
+        # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
+        missing = answers[-1] if answers[-1].status is Status.FAILED else RemovalAnswer(Status.FAILED, "no answer")
+        keys = [removal.key for removal in requested]
+        outcomes.update(dict.fromkeys(keys, missing))
+        outcomes.update(zip(keys, answers, strict=False))
+
+    remover.call_machines(removals, on_outcomes, check=True, diff=diff)
+    staying = _staying_dependents(remover.ledger, removals, outcomes)
+    return tuple(
+        apply_probe(removal, outcomes[removal.key], staying) if removal.changes else removal for removal in removals
+    )
+
+
+def _staying_dependents(
+    ledger: Ledger, removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]
+) -> Mapping[Key, LedgerEntry]:
+    """Return the entries that stay in the ledger, and that need the resource of one of `removals`.
+
+    A host may answer that another resource needs the one to be removed, as with packages. That one is then kept
+    for the other's sake, and can go with it later.
+    """
+    dependents_by_key = {
+        removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
+    }
+    leaving: set[Key] = set()
+    for removal in removals:
+        # Its `neighbours` are managed resources that stay, as a service does whose package is to be removed.
+        is_held = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
+        if removal.is_work and not is_held:
+            leaving.add(removal.key)
+    dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
+    return ledger.find(list(dependents)) if dependents else {}
+
+
+def _keep_if_undecryptable(ledger: Ledger, removal: Removal) -> Removal:
+    """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
+    is_restored = removal.disposition is Disposition.RESTORE
+    undo_data = map(ledger.content, removal.kept)  # what was saved with each change that is reverted
+    if is_restored and any(map(is_original_lost, undo_data)):
+        reason = "its previous content is encrypted with another key"
+        return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
+    return removal
