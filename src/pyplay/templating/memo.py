@@ -7,6 +7,9 @@ has to be invalidated, and a scope that watches reads still sees them all.
 
 That holds only if the value depends on nothing else. Whatever is not known to be pure, such as a lookup, the clock or a
 third party's filter, calls `note_impure`. That template, and those that read it, are then rendered every time.
+
+What a template reads through `hostvars` cannot be looked up again by name. Its value is therefore used again only while
+the same outermost template is being rendered.
 """
 
 from __future__ import annotations
@@ -21,62 +24,97 @@ from pyplay.templating.identity import IDENTITIES
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.templating.rendering import RenderState
+    from pyplay.templating.scope import Scope
     from pyplay.templating.secrets import SecretTexts
 
-Inputs = dict[str, Any]
-INPUTS: ContextVar[Inputs | None] = ContextVar("inputs", default=None)
-"""The raw values of the variables that the current template has read, by name. None if its value will not be kept."""
+RawValues = dict[str, Any]  # by the variable's name
 
-_IMPURE = "(impure)"  # a key of `Inputs` that is no variable's name
 _MAX_ENTRIES = 20_000
+
+
+class Inputs:
+    """What a template has read while it is rendered in `scope`. `variables` holds only those of that scope."""
+
+    __slots__ = ("is_impure", "reads_other_hosts", "scope", "variables")
+
+    def __init__(self, scope: Scope) -> None:
+        self.scope = scope
+        self.variables: RawValues = {}
+        self.is_impure = self.reads_other_hosts = False
+
+    def add(self, scope: Scope, variables: RawValues) -> None:
+        """Note that the template has read these `variables` of `scope`."""
+        if scope is self.scope:
+            self.variables.update(variables)
+        else:
+            self.reads_other_hosts = True
+
+
+INPUTS: ContextVar[Inputs | None] = ContextVar("inputs", default=None)
+"""The inputs of the current template. None if its value will not be kept."""
 
 
 def note_impure() -> None:
     """Keep the values of the templates that are being rendered from being used again."""
     if (inputs := INPUTS.get()) is not None:
-        inputs[_IMPURE] = True
+        inputs.is_impure = True
+
+
+def note_hostvars() -> None:
+    """Note that the templates that are being rendered read `hostvars`."""
+    if (inputs := INPUTS.get()) is not None:
+        inputs.reads_other_hosts = True
 
 
 class _Entry(NamedTuple):
-    inputs: Inputs
+    variables: RawValues
     value: Any
     secret_count: int  # after a new secret, rendering may derive further ones
+    reads_other_hosts: bool
+    rendering: object  # see `RenderState`
 
 
 class Memo:
     """The latest value of each template."""
 
-    def __init__(self, secrets: SecretTexts) -> None:
-        self._secrets = secrets
+    def __init__(self, secrets: SecretTexts, state: RenderState) -> None:
+        self._secrets, self._state = secrets, state
         self._entries: dict[str, _Entry] = {}
 
-    def value_of(self, template: str, render: Callable[[], Any], are_current: Callable[[Inputs], bool]) -> Any:
-        """Return the kept value of `template` if its inputs `are_current`, and otherwise the result of `render`."""
+    def value_of(
+        self, template: str, scope: Scope, render: Callable[[], Any], are_current: Callable[[RawValues], bool]
+    ) -> Any:
+        """Return the kept value of `template` if its variables `are_current`, and otherwise the result of `render`."""
         entry, outer = self._entries.get(template), INPUTS.get()
         if (
             entry is not None
+            and (not entry.reads_other_hosts or entry.rendering is self._state.rendering)
             and _may_share(entry.value)
-            and are_current(entry.inputs)
+            and are_current(entry.variables)
             and entry.secret_count == len(self._secrets)
         ):
             if outer is not None:
-                outer.update(entry.inputs)
+                outer.add(scope, entry.variables)
+                outer.reads_other_hosts |= entry.reads_other_hosts
             return _copy(entry.value, {})
-        inputs, secret_count = Inputs(), len(self._secrets)
+        inputs, secret_count, rendering = Inputs(scope), len(self._secrets), self._state.rendering
         token = INPUTS.set(inputs)
         try:
             value = render()
         finally:
             INPUTS.reset(token)
             if outer is not None:
-                outer.update(inputs)
-        if _IMPURE not in inputs and _may_share(value):
-            self._keep(template, inputs, value, secret_count)
+                outer.add(scope, inputs.variables)
+                outer.reads_other_hosts |= inputs.reads_other_hosts
+                outer.is_impure |= inputs.is_impure
+        if not inputs.is_impure and _may_share(value):
+            self._keep(template, inputs, value, secret_count, rendering)
         return value
 
-    def _keep(self, template: str, inputs: Inputs, value: Any, secret_count: int) -> None:
+    def _keep(self, template: str, inputs: Inputs, value: Any, secret_count: int, rendering: object) -> None:
         try:
-            entry = _Entry(inputs, _copy(value, {}), secret_count)
+            entry = _Entry(inputs.variables, _copy(value, {}), secret_count, inputs.reads_other_hosts, rendering)
         except (TypeError, RecursionError):
             return
         if len(self._entries) >= _MAX_ENTRIES:

@@ -41,6 +41,7 @@ class RenderState(threading.local):
         sink: The list that collects warnings for the outermost template.
         templar: The templar whose search path is used to find included and imported files.
         imports: The files that the current template has imported, as Jinja's modules.
+        rendering: A token that is replaced whenever an outermost template is finished.
     """
 
     def __init__(self, secrets: SecretTexts) -> None:
@@ -50,6 +51,7 @@ class RenderState(threading.local):
         self.sink: list[Diagnostic] | None = None
         self.templar: Renderer | None = None
         self.imports: dict[jinja2.Template, Any] = {}
+        self.rendering = object()
         self._depth = self._failures = 0
         self._identities_depth = 0  # the depth of the template for which identities are tracked, or 0
 
@@ -77,6 +79,8 @@ class RenderState(threading.local):
             self._identities_depth = 0
             IDENTITIES.set(None)
         self._depth -= 1
+        if not self._depth:
+            self.rendering = object()
 
     def tolerate(self, error: Exception) -> Undefined:
         """Return an undefined value that carries `error`. Raises `error` instead after too many failed calls."""

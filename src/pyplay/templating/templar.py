@@ -21,11 +21,11 @@ from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, may_be_
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
-from pyplay.templating.context import VarsView
+from pyplay.templating.context import NameView, VarsView
 from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
-from pyplay.templating.memo import INPUTS, Inputs, note_impure
+from pyplay.templating.memo import INPUTS, RawValues, note_hostvars, note_impure
 from pyplay.templating.noted_reads import NOTED_MAPS
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import MAY_HOLD_INTEGERS, check_integers
@@ -273,7 +273,7 @@ class Templar:
         if type(value) is tuple:
             return tuple(self.render(item) for item in cast("tuple[Any, ...]", value))
         if not isinstance(value, (str, Undefined)):
-            note_impure()  # `hostvars`, an unknown of a plan, or an object of a plugin
+            note_impure()  # an unknown of a plan, or an object of a plugin
         return value.rendered(self.render) if isinstance(value, Placeholder) else value
 
     def _render_secret(self, value: Secret) -> Any:
@@ -290,7 +290,7 @@ class Templar:
         """Return the variable or global `name`, rendered as by `render`, or Jinja's `missing` if there is none."""
         raw = self.scope.get(name)
         if (inputs := INPUTS.get()) is not None:
-            inputs[name] = raw
+            inputs.add(self.scope, {name: raw})
             if name == "vars" or (
                 issubclass(type(cast("object", raw)), (dict, list, tuple)) and not self.scope.is_constant(name)
             ):
@@ -317,6 +317,9 @@ class Templar:
             note_impure()
             is_rendering = any(label == name for _, _, label in self.environment.state.stack)
             return missing if is_rendering else self._render_template(raw, name)
+        if name == "hostvars" and isinstance(raw, NameView):
+            note_hostvars()
+            return raw
         if name in NOTED_MAPS and READS.get() is not None and isinstance(raw, dict):
             return NOTED_MAPS[name](self.render, cast("dict[Any, Any]", raw))
         return self.render(raw)
@@ -396,10 +399,10 @@ class Templar:
     def _recall_or_render(self, template: str, name: str = "") -> Any:
         """Like `_render_template`, but reuse an earlier result if that is sure to be the same. See `memo`."""
         return self.environment.memo.value_of(
-            template, lambda: self._render_template(template, name), self._are_current
+            template, self.scope, lambda: self._render_template(template, name), self._are_current
         )
 
-    def _are_current(self, inputs: Inputs) -> bool:
+    def _are_current(self, inputs: RawValues) -> bool:
         """Whether each of the variables `inputs` has that raw value here."""
         if READS.get() is not None and not NOTED_MAPS.keys().isdisjoint(inputs):
             return False  # only rendering notes which of their keys are read

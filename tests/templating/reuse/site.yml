@@ -24,6 +24,20 @@
       changed_when: not was_changed
       failed_when: not was_changed
 
+- name: A variable that reads hostvars follows both hosts
+  hosts: all
+  gather_facts: false
+  vars:
+    pair: "{{ side }}-{{ hostvars.a.side }}"
+    other: "{{ hostvars.a.turn | default(0) }}"
+    through: "{{ other }}"
+    count: "{{ hostvars | length }}"
+  tasks:
+    - assert: {that: "[pair, pair, other, through, count] == [side ~ '-left', side ~ '-left', 0, 0, 2]"}
+    - set_fact: {turn: 1}
+    - add_host: {name: c, side: middle}
+    - assert: {that: "[through, other, count] == [1, 1, 3]"}
+
 - name: What is not pure is computed at every read
   hosts: a
   gather_facts: false
