@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.ledger.resources.model import ResourceId
-    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.item_outcome import HaltError
     from pyplay.tasks.parts import RemoteCall, SendCall

@@ -31,8 +31,8 @@ from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
 from pyplay.planning.record import traits
 from pyplay.planning.record.examine import Terms, examine, find_unchanged
+from pyplay.planning.record.item_recorder import ItemRecorder, contacts_host
 from pyplay.planning.record.protocol import observing_call
-from pyplay.planning.record.recording import ItemRecorder, contacts_host
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
 from pyplay.source.blocking import refuse_ahead

@@ -27,7 +27,7 @@ from pyplay.planning.apply.task_checks import ApplyOptions, TaskChecks
 from pyplay.planning.lifecycle.item import ItemRules
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.attachments import Attachments, notes_of, steps_of
-from pyplay.planning.record.recording import TaskRecorder
+from pyplay.planning.record.task_recorder import TaskRecorder
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace

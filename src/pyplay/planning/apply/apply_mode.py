@@ -19,7 +19,7 @@ from pyplay.planning.apply.applied_task import AppliedTask
 from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
 from pyplay.planning.apply.unplanned import PlanExemption
 from pyplay.planning.model.approvals import Approvals
-from pyplay.planning.record.recording import RecordedTask
+from pyplay.planning.record.task_recorder import RecordedTask
 from pyplay.playbook.addresses import stable_address
 from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.run_mode import RunMode, RunnableTask

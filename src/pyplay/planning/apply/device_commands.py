@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.model.steps import Step
-    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.plugins.network.device import Device
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.context import RemoteRequest, TaskContext

@@ -24,7 +24,7 @@ from pyplay.tasks.lookahead.guard import is_ahead
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable
 
-    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.tasks.lookahead.pipelines import CallPosition
     from pyplay.tasks.parts import RemoteCall
 

@@ -18,7 +18,7 @@ from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.planning.lifecycle.item import ItemRules
-    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.planning.record.item_recorder import ItemRecorder
 
 
 async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:

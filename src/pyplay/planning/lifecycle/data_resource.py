@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.source.shapes import ModuleOptions
 
 

@@ -33,7 +33,8 @@ from pyplay.planning.lifecycle.data_resource import data_finding
 from pyplay.planning.lifecycle.item_actions import ItemActions, StopError
 from pyplay.planning.model.replacements import CREATE_FIRST
 from pyplay.planning.record.examine import JOB_STATUS, Finding, Terms, examine
-from pyplay.planning.record.recording import KNOWN_FINDING, ItemRecorder, RecordedTask
+from pyplay.planning.record.item_recorder import KNOWN_FINDING, ItemRecorder
+from pyplay.planning.record.task_recorder import RecordedTask
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules
 from pyplay.startup.dataclass import replace

@@ -18,7 +18,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.planning.record.recording import ItemRecorder
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.playbook.lifecycle.rules import Trigger
     from pyplay.source.shapes import Result, Variables
     from pyplay.templating.unknowns.value import Unknown

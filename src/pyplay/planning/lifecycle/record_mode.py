@@ -34,8 +34,8 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Mapping, Sequence
 
     from pyplay.contract.messages import TaskResult
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.planning.record.recording import ItemRecorder
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.source.shapes import ModuleOptions, Result
@@ -204,7 +204,7 @@ class _ReportingItem:
 
     def _recorder_for(self, call: RemoteCall) -> ItemRecorder:
         if self._recorder is None:
-            from pyplay.planning.record.recording import ItemRecorder  # noqa: PLC0415
+            from pyplay.planning.record.item_recorder import ItemRecorder  # noqa: PLC0415
 
             self._recorder = ItemRecorder(self._item, self._ledger_view, claimant=self._claimant)
             self._recorder.is_check_mode = call.remote.request.check_mode

@@ -32,8 +32,8 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import Remote
     from pyplay.contract.messages import TaskResult
+    from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.planning.record.recording import ItemRecorder
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
     from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables

@@ -19,7 +19,7 @@ from pyplay.planning.predict.predicted_results import ResultShape
 from pyplay.planning.predict.present_values import value_before
 from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
 from pyplay.planning.record import traits
-from pyplay.planning.record.recording import contacts_host
+from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables

@@ -34,7 +34,8 @@ from pyplay.planning.predict.probed_item import ItemProbe
 from pyplay.planning.predict.reevaluation import Reach
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.conditions import any_of
-from pyplay.planning.record.recording import TaskRecorder, contacts_host
+from pyplay.planning.record.item_recorder import contacts_host
+from pyplay.planning.record.task_recorder import TaskRecorder
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.playbook.model import LoopControl

@@ -41,7 +41,7 @@ from pyplay.planning.predict.undecided_step import leave_undecided, undecided_st
 from pyplay.planning.record import traits
 from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.examine import find_unchanged
-from pyplay.planning.record.recording import contacts_host, replay_key_name
+from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace

@@ -24,7 +24,7 @@ from pyplay.planning.model.replacements import CREATE_FIRST, Replacement
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.record.claiming import ABSENT_STATES
-from pyplay.planning.record.recording import contacts_host
+from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.remove.replacements.extent import effect_of_removing
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.lifecycle.rules import TRIGGERED_BY, asks_for_replacement

@@ -29,7 +29,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.record import traits
 from pyplay.planning.record.examine import Finding, Terms, examine
-from pyplay.planning.record.recording import ItemRecorder, uses_result
+from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import Result

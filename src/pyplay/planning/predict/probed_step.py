@@ -28,7 +28,7 @@ from pyplay.planning.predict.probes import (
     without_stale_values,
 )
 from pyplay.planning.record import traits
-from pyplay.planning.record.recording import uses_result
+from pyplay.planning.record.item_recorder import uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import refuse_ahead
 from pyplay.source.shapes import is_map

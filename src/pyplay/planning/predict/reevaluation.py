@@ -16,7 +16,7 @@ from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear
 from pyplay.planning.predict.probes import will_be_disturbed
 from pyplay.planning.record.conditions import truth_of
-from pyplay.planning.record.recording import contacts_host
+from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup
 from pyplay.source.shapes import is_list, is_map

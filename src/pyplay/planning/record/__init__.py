@@ -1,6 +1,6 @@
 """Decide which resources each task manages, from what its host reports, and write that to the ledger.
 
-Workers send each module call with code that reports its resources (`examine`, `recording`), and log what each task
+Workers send each module call with code that reports its resources (`examine`, `item_recorder`), and log what each task
 reads (`task_reads`). The controller writes a *claim* for each task and resource (`ledger_recorder`), what was read for
 it (`read_records`), and which run last wanted it (`last_wanted`).
 

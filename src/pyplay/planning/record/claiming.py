@@ -2,7 +2,7 @@
 
 A call is identified by its machine, its task, its loop item and its *route* (how it connects, and as which user).
 With these, a worker can look up the call's *receipt*, which shows that the ledger already records the call. Most calls
-of a plain run need nothing more, so this module does not import the code that records calls (`recording`).
+of a plain run need nothing more, so this module does not import the code that records calls (`item_recorder`).
 """
 
 from __future__ import annotations

@@ -20,9 +20,9 @@ from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST
 from pyplay.planning.model.reports import claimant_of
+from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.record.protection import Protections, refuse
-from pyplay.planning.record.recording import contacts_host
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.remover import Remover, by_scope

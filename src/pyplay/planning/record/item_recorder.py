@@ -1,12 +1,12 @@
-"""Record what a task does while it runs. Plans, applies and runs with a ledger all use these recorders.
+"""Record what one loop item of a task does while it runs. Plans, applies and runs with a ledger all do so.
 
-Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls of
-one loop item are then summarized as a `Step`, which is returned with the task's result.
+Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls
+are then summarized as a `Step`, which `task_recorder` returns with the task's result.
 
-`ItemRecorder` does that for one item, and `TaskRecorder` collects the steps of a task. They decide nothing: a plan or
-an apply passes in the function that makes each call, and so adds its predictions or checks.
+The recorder decides nothing: a plan or an apply passes in the function that makes each call, and so adds its
+predictions or checks.
 
-The recorders hook into an item's run through `ItemParts`, which are middleware around the item and its calls. With
+It hooks into the item's run through `ItemParts`, which are middleware around the item and its calls. With
 *look-ahead*, a worker starts an item before the previous one has ended, and may have to start it again. In this file,
 `str.__str__` turns a string from YAML, which carries its origin, into plain data that can be stored.
 """
@@ -23,13 +23,12 @@ from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded,
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.model.steps import CONTROLLER, Call, Step, Verdict
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.attachments import Attachments, steps_of
+from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.planning.record.for_ledger import step_fields, with_secrets_marked
 from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.record.protocol import CANDIDATES, IDS
-from pyplay.planning.record.secrecy import protect_prompt_answers
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import RESULT_READERS
@@ -38,13 +37,12 @@ from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, SendCall
-from pyplay.tasks.task_run import NO_GATE, TaskHooks, TaskRun
+from pyplay.tasks.task_run import NO_GATE, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
     from pyplay.connection.base import ConnectionOptions
-    from pyplay.contract.messages import TaskResult
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.record.ledger_view import LedgerView
@@ -86,7 +84,8 @@ def replay_key_name(task: Task, host: str, item: int | None) -> tuple[Any, ...]:
     return owner, task.address, item
 
 
-def _replay_key(run: TaskRun | ItemRun, item: int | None) -> ReplayKey:
+def replay_key_of(run: TaskRun | ItemRun, item: int | None) -> ReplayKey:
+    """Return the replay key that `replay_key_name` names, as a context to run under."""
     return ReplayKey(replay_key_name(run.task, run.host, item), run.base.environment.state)
 
 
@@ -147,7 +146,7 @@ class ItemRecorder:
 
     async def run(self, parts: ItemParts, steps: Callable[[], Sequence[Step]]) -> ItemOutcome:
         """Run the item under its replay key, and attach to its outcome what `steps` then returns."""
-        with _replay_key(self.item, self.position):
+        with replay_key_of(self.item, self.position):
             ended = await self.item.run(parts)
             ended.attachments = Attachments((*self.steps_before, *steps(), *self.steps_after))
         return ended
@@ -353,76 +352,3 @@ def _call_of(call: RemoteCall, finding: Finding) -> Call:
     if finding.ids:
         args[IDS] = sorted(finding.ids)
     return Call(module=name, args=args, changed=changed, failed=failed, resources=finding.resources)
-
-
-class TaskRecorder:
-    """Gives each item of `run` its recorder, and attaches their steps to the task's result.
-
-    Attributes:
-        positions: The position and the variables of each item. The key is the id of the variables, because look-ahead
-            may start the same item twice.
-    """
-
-    def __init__(self, run: TaskRun, ledger_view: LedgerView | None) -> None:
-        self._run, self._ledger_view = run, ledger_view
-        self.positions: dict[int, tuple[int, Mapping[str, Any]]] = {}
-        if ledger_view is not None:
-            protect_prompt_answers(run.play, run.base)
-            ledger_view.lifecycle.task_started(run.task)
-
-    def replay_key(self) -> ReplayKey:
-        """Return the task's own replay key, under which it must run."""
-        return _replay_key(self._run, None)
-
-    def skipped(self) -> TaskResult | None:
-        """Evaluate `when` under the replay key of item 0, so that its reads match those of a task that runs."""
-        if not self._run.task.when:
-            return None
-        with _replay_key(self._run, 0):
-            return self._run.skipped()
-
-    def recorder_of(self, item: ItemRun) -> ItemRecorder:
-        """Return a new recorder for `item`."""
-        next_position = len(self.positions)
-        position, _ = self.positions.setdefault(id(item.item_vars), (next_position, item.item_vars))
-        return ItemRecorder(item, self._ledger_view, position)
-
-    async def run_items(self, hooks: TaskHooks, *, sends_steps: bool = True) -> TaskResult:
-        """Run the task's items, and return its result with the updates for the ledger and the steps attached."""
-        finished = await self._run.run_items(hooks)
-        steps = tuple(step for ended in self._run.outcomes for step in steps_of(ended))
-        if not steps:
-            return finished
-        host, notes = str.__str__(self._run.host), None
-        if self._ledger_view is not None:
-            notes = self._ledger_view.notes(host, steps)
-            self._ledger_view.lifecycle.result_received(host, steps)
-        return replace(finished, attachments=Attachments(steps if sends_steps else (), notes))
-
-
-class RecordedTask(TaskHooks):
-    """A task that is recorded, but neither planned nor checked against a plan. `parts` returns those of an item."""
-
-    def __init__(
-        self,
-        run: TaskRun,
-        ledger_view: LedgerView | None,
-        parts: Callable[[ItemRecorder], ItemParts] = ItemRecorder.parts,
-        *,
-        sends_steps: bool = True,
-    ) -> None:
-        self._recorder, self._parts, self._sends_steps = TaskRecorder(run, ledger_view), parts, sends_steps
-
-    def skipped(self) -> TaskResult | None:
-        """Return the task's result if it can be told at once that `when` skips it."""
-        return self._recorder.skipped()
-
-    async def run(self) -> TaskResult:
-        """Run the task."""
-        with self._recorder.replay_key():
-            return self.skipped() or await self._recorder.run_items(self, sends_steps=self._sends_steps)
-
-    def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
-        """Run and record `item`."""
-        recorder = self._recorder.recorder_of(item)
-        return recorder.run(self._parts(recorder), recorder.steps)
