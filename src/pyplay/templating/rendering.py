@@ -52,7 +52,8 @@ class RenderState(threading.local):
         self.templar: Renderer | None = None
         self.imports: dict[jinja2.Template, Any] = {}
         self.rendering = object()
-        self._depth = self._failures = 0
+        self._depth: int = 0
+        self._failures = 0
         self._identities_depth = 0  # the depth of the template for which identities are tracked, or 0
 
     def enter(self, template: str, notices: list[Diagnostic], content: str = "") -> str:
