@@ -59,6 +59,16 @@ def test_a_plan_is_drawn_and_its_apply_walks_the_graph(site: CommandLine) -> Non
 
 
 @pytest.mark.long
+def test_the_secret_name_of_an_orphan_is_not_drawn(site: CommandLine) -> None:
+    site.write({"site.yml": playbook("- {file: {path: '{{ w }}/swordfish/a', state: directory}, no_log: true}", HEAD)})
+    assert site("apply", *SITE, "--auto-approve").code == 0
+    site.write({"site.yml": playbook("- ping:", HEAD)})
+    site("plan", *SITE, "--prune", "-o", "x.plan")
+    drawn = site("graph", "--plan", "x.plan", "--format", "json").out
+    assert ("(secret-" in drawn, "swordfish" in drawn) == (True, False), drawn
+
+
+@pytest.mark.long
 def test_destroy_walks_the_graph_backwards(site: CommandLine) -> None:
     files = "- {name: a, copy: content=x dest=w/first%s}\n- {name: b, copy: content=x dest=w/second}\n"
     site.write({"site.yml": playbook(files % "", HEAD)})

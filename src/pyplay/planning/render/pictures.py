@@ -19,6 +19,7 @@ from pyplay.graph.build import Draft, Item, Orphan, build
 from pyplay.graph.document import Picture
 from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.units import Unit, is_include, rewrite_tasks
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.model.removals import Disposition
 from pyplay.planning.model.steps import HostPlan, Plan
@@ -213,13 +214,15 @@ def _items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
 def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
+    # such as `package nginx`, or an alias if the resource's name is secret
+    names = {removal.key: " ".join(removal.entry.shown.id) for removal in plan.orphans.removals}
     for removal in plan.orphans.removals:
         is_managed_or_absent = removal.disposition is Disposition.RELEASE  # only a task's record is dropped
         if not is_managed_or_absent:
-            name = " ".join(removal.key.id)  # such as `package nginx`
-            needs = tuple(" ".join(need) for need in removal.entry.needs)
+            needed = (Key(removal.key.scope, *need) for need in removal.entry.needs)
+            needs = tuple(names[key] for key in needed if key in names)
             change = removal.disposition if plan.orphans.prunes else "orphan"
-            orphans[removal.key.scope].append(Orphan(name, change, needs))
+            orphans[removal.key.scope].append(Orphan(names[removal.key], change, needs))
     return orphans
 
 
