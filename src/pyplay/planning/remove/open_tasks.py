@@ -11,7 +11,8 @@ It spreads through groups and includes in the same way. A skipped task has no st
 holds what its text says about its resource. `possible_owners` matches those with the ledger's resources.
 
 A *step* is the plan's entry for one task or loop item. An *address* names a task across runs, as in `site.yml > Web >
-Sites`. To *doubt* a variable is to note why its value may not be what the user means.
+Sites`. To *doubt* a variable is to note why its value may not be what the user means. An *evaluation* is one task
+on one host during the plan, with its *reads*: the variables, files and groups that its templates have used.
 """
 
 from __future__ import annotations
@@ -54,7 +55,8 @@ class OpenTask(NamedTuple):
         step: One of its steps, or a stand-in whose arguments are only the literal ends of the real ones.
         gap: What is missing.
         is_unread: Whether it is an include whose tasks cannot be determined without running it.
-        is_settled_inside: Whether it is an include that only might have chosen another file or role.
+        only_choice_is_open: Whether it is an include that has run, but might have chosen another file or role, as
+            `include_tasks: "{{ flavour }}.yml"` might. It `is_unread`, because that other file is unknown.
         skipped_include: The address of the include that would load it, if the plan has not entered that.
         settled_loop: Its reads, if its loop has the right items and only the names of their resources are in doubt.
     """
@@ -62,7 +64,7 @@ class OpenTask(NamedTuple):
     step: Step
     gap: str
     is_unread: bool = False
-    is_settled_inside: bool = False
+    only_choice_is_open: bool = False
     skipped_include: str = ""
     settled_loop: TaskReads | None = None
 
@@ -121,7 +123,7 @@ class OpenTasks:
             if task in self._loaded.handlers:
                 self._pass_on([task], _ONLY_IF_NOTIFIED)
             elif task not in self._evaluated and task.play_id in played:
-                self._pass_on([task], _NOT_REACHED, may_load=False)
+                self._pass_on([task], _NOT_REACHED, doubts_unnamed=False)
 
     def _follow_run(self, project: Project) -> None:
         """Add the plays and evaluations in the order of the run, since each casts doubt only on what comes after it."""
@@ -139,7 +141,10 @@ class OpenTasks:
             add_next_play()
 
     def _add_play(self, play: Play, pattern: Iterable[Read]) -> None:
-        """Doubt the hosts of `play` if its `pattern` is no evidence. Those that it misses also miss its variables."""
+        """Doubt the hosts of `play` if the reads of its `pattern` are in doubt, as with `hosts: "{{ targets }}"`.
+
+        A host that the play misses also misses the variables that its tasks set.
+        """
         doubt = self._doubts.about(pattern, play)
         self._doubts.patterns[play.id] = self._doubts.groups or doubt
         if doubt:
@@ -159,10 +164,11 @@ class OpenTasks:
         self._earlier.add(task)
         if not gap:
             self._name_gaps[evaluation] = doubt_about(evaluation.reads.item_names)
-            # An include that runs only by accident loses no task, but may override variables with fallbacks.
+            # `when: port is undefined` may be true only because `-e port=…` was forgotten. Running that include
+            # leaves no task out, but what its tasks set may be a fallback.
             if task.kind in INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
                 inside = (other for other in self._loaded.tasks if other.address.startswith(task.address))
-                self._pass_on(inside, doubt, may_load=False)
+                self._pass_on(inside, doubt, doubts_unnamed=False)
             return
         affected = [task]
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
@@ -174,7 +180,7 @@ class OpenTasks:
             affected = [included.task for included in self._includes.with_included(task)]
             doubts.add_results(affected)
             self._doubt_included_variables(task, gap)
-        self._pass_on(affected, gap, may_load=evaluation.unfinished is not Verdict.CONTINGENT)
+        self._pass_on(affected, gap, doubts_unnamed=evaluation.unfinished is not Verdict.CONTINGENT)
 
     def _doubt_included_variables(self, include: Task, gap: str) -> None:
         """Doubt the variables that the open `include` brings: those of public roles, or all if it cannot be read."""
@@ -188,8 +194,11 @@ class OpenTasks:
         if itself.is_unread or any(included.is_unread for included in inside):
             doubts.all_variables = doubts.all_variables or f"'{include.label}' may include other tasks, and {gap}"
 
-    def _pass_on(self, tasks: Iterable[Task], gap: str, *, may_load: bool = True) -> None:
-        """Doubt the variables and groups that `tasks` set. With `may_load`, also those that they do not name."""
+    def _pass_on(self, tasks: Iterable[Task], gap: str, *, doubts_unnamed: bool = True) -> None:
+        """Doubt the variables and groups that `tasks` set.
+
+        An `include_vars` or `group_by` does not name its variables. With `doubts_unnamed`, it casts doubt on all.
+        """
         doubts = self._doubts
         for task in tasks:
             names = (*names_set_by(task), *self._trace.variables.get(task, ()))
@@ -197,7 +206,7 @@ class OpenTasks:
             doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
             if traits.regroups:
                 doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {gap}"
-            if may_load and (traits.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
+            if doubts_unnamed and (traits.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
                 doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {gap}"
 
     def _gap_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
@@ -209,7 +218,8 @@ class OpenTasks:
         sets_variables = traits.layer in ("set_facts", "include_vars") or traits.regroups
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
             return self._limit  # another host than usual may have run it
-        # Jinja stops at the first false operand of `version and not installed.stat.exists`. The record has the rest.
+        # Jinja stops at the first false operand of `version and not installed.stat.exists`.
+        # The ledger has what that condition read during the apply.
         recorded = (read for condition, read in self._recorded_conditions if condition in reads.false_conditions)
         return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
 
@@ -233,7 +243,7 @@ class OpenTasks:
             if not gap:
                 continue
             if has_run and task.loop is None and task.kind in INCLUDES:
-                yield OpenTask(_stand_in(task), gap, is_unread=True, is_settled_inside=True)
+                yield OpenTask(_stand_in(task), gap, is_unread=True, only_choice_is_open=True)
                 continue
             if candidate not in self._stand_ins:
                 self._stand_ins[candidate] = list(self._new_stand_ins(task, gap, has_run=has_run))
@@ -271,6 +281,7 @@ class OpenTasks:
                     yield _Candidate(task, f"its host is not in the play, but {gap}")
             elif task.role is None or _role_use(task) not in role_uses:  # a role that is listed twice runs once
                 include = self._loaded.include_of(task.address)
+                # If the host has not entered its file, the include itself says whether the task is open.
                 if include is None or include.content in entered or was_cut_short:
                     yield _Candidate(task, _NOT_REACHED)
 

@@ -97,19 +97,27 @@ class ScopeView:
         """Return what tasks rely on without managing it, such as a command's `chdir`, each with a task's name."""
         replacing = self._coverage.replacing
         uses = Uses(self._entries)
-        used: dict[ResourceId, str] = {}
-        # A task that is skipped because an input is missing, such as a forgotten `-e`, still needs what it uses.
-        claims = ((entry, claim) for entry in self._entries for claim in entry.claims if claim.stack == self.stack)
-        distinct_records = dict.fromkeys(self._coverage.records.of(entry, claim) for entry, claim in claims)
-        for open_tasks in dict.fromkeys(map(self._coverage.open_tasks, distinct_records)):
-            for host in self._hosts:
-                for task in open_tasks.stand_ins(host):
-                    used |= dict.fromkeys(uses.of(task.step, unknown_prefix=True), task.step.name)
+        used = self._used_by_skipped_tasks(uses)
         for step in self._local_steps:
             used |= dict.fromkeys(uses.of(step), step.name)
         for entry in self._entries:  # being used does not save a resource that its own task replaces
             if replacing and any(stable_address(claim.address) in replacing for claim in entry.claims):
                 used.pop(entry.key.id, None)
+        return used
+
+    def _used_by_skipped_tasks(self, uses: Uses) -> dict[ResourceId, str]:
+        """Return what the tasks rely on that are skipped only because an input is missing, such as a forgotten `-e`.
+
+        An input is missing if a record has it and the plan does not, so each record may point to other tasks.
+        """
+        claims = ((entry, claim) for entry in self._entries for claim in entry.claims if claim.stack == self.stack)
+        distinct_records = dict.fromkeys(self._coverage.records.of(entry, claim) for entry, claim in claims)
+        used: dict[ResourceId, str] = {}
+        for open_tasks in dict.fromkeys(map(self._coverage.open_tasks, distinct_records)):
+            for host in self._hosts:
+                for task in open_tasks.stand_ins(host):
+                    # Its arguments were not rendered: of `{{ base }}/app`, only the end `/app` is known.
+                    used |= dict.fromkeys(uses.of(task.step, unknown_prefix=True), task.step.name)
         return used
 
     def ends(self, entry: LedgerEntry, claim: Claim) -> bool:
@@ -120,9 +128,10 @@ class ScopeView:
     def judgement(self, entry: LedgerEntry, claim: Claim) -> Judgement | None:
         """Decide whether `claim` has ended. Return None if the plan renews it, or is not about it.
 
-        A claim on a resource that only came along with others, such as a package's dependency, is reported as ended.
-        `staying.py` then keeps the resource if one of the others stays. If only a sample of those is known, the
-        claim lasts as long as its task, because hosts report such a resource only once.
+        A task that installs nginx also gets an *implied* claim on its dependency nginx-common, whose `along` lists
+        nginx. No plan renews that claim, since a host reports a dependency only while installing it. So it counts as
+        ended, and `staying.py` keeps nginx-common as long as a package of that list stays. A long list may be
+        incomplete, so the claim then lasts as long as its task instead.
         """
         coverage, name = self._coverage, entry.key.id
         is_renewed = (name, claim.host, claim.address, claim.item) in self._planned_claims
@@ -133,12 +142,13 @@ class ScopeView:
             return None
         has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and name not in self._with_protect_rule
         if has_lost_rule and self._is_managed_elsewhere(entry, claim):
-            return None  # `prevent_destroy` stays in force after its task is deleted
+            return None  # the resource stays anyway, and dropping this claim would silently lift its protection
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:
             return Judgement(has_ended=True, reason="")
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
         judgement = judge(self._evidence(entry, claim))
+        # The task only looks deleted if a colleague has added it in a commit that this git checkout lacks.
         if judgement.has_ended and (newer := coverage.newer_checkout(entry, claim)):
             return Judgement(has_ended=False, reason=newer)
         return judgement
@@ -148,6 +158,7 @@ class ScopeView:
         gap = self.owners.gap(entry, claim)  # why a task may still want the resource, or ""
         if self.manages(entry):  # the resource stays, whatever becomes of this claim
             return coverage.evidence(entry, claim, gap)
+        # A task may still manage the same bucket or database, through another URL of its server.
         evidence = coverage.evidence(entry, claim, gap or coverage.other_address(entry, claim))
         # With a record, `possible_owners` follows a task into its renamed play. Without one, it would look deleted.
         if not evidence.has_record and coverage.is_in_renamed_play(claim):

@@ -163,7 +163,7 @@ class PossibleOwners:
         """Whether `task` is the task of `claim`, or an include that may have kept the host from it."""
         if not _is_in(stable_address(claim.address), stable_address(task.step.address)):
             return False
-        if not task.is_settled_inside:
+        if not task.only_choice_is_open:
             return True
         # The include has run, and only its choice of file is in doubt. That is harmless if it chose the claim's file.
         include = self._coverage.loaded.include_of(claim.address)
