@@ -58,3 +58,20 @@ def test_a_change_and_its_handler_survive(pyplay, method, accident, code):
     assert (stopped.code, (pyplay.root / "reloaded").exists()) == (code, False), stopped
     assert (pyplay("apply", *words).code, (pyplay.root / "reloaded").exists()) == (0, True)
     assert (pyplay("destroy", *words).code, (pyplay.root / "made").exists()) == (0, False)
+
+
+@pytest.mark.long
+def test_a_recovered_file_whose_content_the_plan_did_not_know_is_reverted(pyplay):
+    play = """
+    - hosts: localhost
+      gather_facts: false
+      tasks:
+        - {command: echo new, register: said}
+        - {copy: {dest: "{{ item }}", content: "it is {{ said.stdout }}"}, loop: [old, made]}
+    """
+    pyplay.write({"site.yml": play, "old": "original"})
+    words = "site.yml", "--auto-approve"
+    driver = DRIVER.format(method="Writer.write", accident=f"{CTRL_C}; {CTRL_C}")
+    assert pyplay._run([sys.executable, "-c", driver, "apply", *words], "", {}).code == 99
+    assert pyplay("destroy", *words).code == 0
+    assert ((pyplay.root / "old").read_text(), (pyplay.root / "made").exists()) == ("original", False)

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable
 
     from pyplay.planning.record.item_recorder import ItemRecorder
+    from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.tasks.lookahead.pipelines import CallPosition
     from pyplay.tasks.parts import RemoteCall
 
@@ -48,6 +49,11 @@ class IntentWriter:
         if step.verdict is not Verdict.CHANGE or ledger_view is None:
             return
         if not any(resource.changes for resource in planned.resources):
+            return
+        if "checksum" in call.args and any("content" in resource.unknown for resource in planned.resources):
+            # The call sends a text that the plan did not know, such as a template with a command's output. The plan's
+            # undo data are those of a placeholder, and would make the real file look edited.
+            await self._announce_probed(call, ledger_view)
             return
         host = str.__str__(self._item.host)  # a plain `str`, even from a subclass
         key = self._recorder.claimant.key()  # identifies the loop item
@@ -77,7 +83,7 @@ class IntentWriter:
         await self._announced[id(planned)]
 
     async def announce_unplanned(self, call: RemoteCall) -> None:
-        """Before an unplanned call, find out in check mode what it will change, and write the intents."""
+        """Write the intents of a call that has no counterpart in the plan."""
         recorder, ledger_view = self._recorder, self._recorder.ledger_view
         if (
             ledger_view is None
@@ -87,6 +93,11 @@ class IntentWriter:
             or recorder.claimant.has_receipt(ledger_view, call)  # an earlier run has recorded the same call
         ):
             return
+        await self._announce_probed(call, ledger_view)
+
+    async def _announce_probed(self, call: RemoteCall, ledger_view: LedgerView) -> None:
+        """Find out in check mode what `call` will change, and write the intents."""
+        recorder = self._recorder
         if probe := await announcing.probe(self._item.context, call):
             recorder.note_machine(probe, call.remote.destination.connection)
             await announcing.announce(ledger_view, str.__str__(self._item.host), recorder.predicted_step(call, probe))
