@@ -110,3 +110,14 @@ def test_an_interrupt_while_the_command_is_loaded_is_reported_in_one_line() -> N
     command = [sys.executable, "-c", INTERRUPTED_WHILE_LOADING]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     assert (done.returncode, done.stdout, done.stderr) == (99, "", "error[interrupted]: User interrupted execution\n")
+
+
+def test_ctrl_c_within_a_fork_hook_stops_the_run(pyplay: CommandLine) -> None:
+    pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: [command: touch reached]}"})
+    driver = (
+        "import os, runpy, signal\n"
+        "os.register_at_fork(before=lambda: signal.raise_signal(signal.SIGINT))\n"
+        "runpy.run_module('pyplay', run_name='__main__')"
+    )
+    done = pyplay._run([sys.executable, "-c", driver, "site.yml"], "", {})
+    assert (done.code, "Traceback" in done.err, (pyplay.root / "reached").exists()) == (99, False, False), done

@@ -8,7 +8,13 @@ Blocking the signals would not do, since any other thread would then take them f
 
 from __future__ import annotations
 
+import signal
 import threading
+from contextlib import contextmanager
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
 
 
 class _Uninterrupted(threading.local):
@@ -36,3 +42,17 @@ class _Uninterrupted(threading.local):
 
 
 UNINTERRUPTED = _Uninterrupted()
+
+
+@contextmanager
+def deferrable_ctrl_c() -> Generator[None]:
+    """Within the block, Ctrl-C waits for the steps that are `UNINTERRUPTED`. Somebody else's handler stays."""
+    is_main_thread = threading.current_thread() is threading.main_thread()
+    if not is_main_thread or signal.getsignal(signal.SIGINT) is not signal.default_int_handler:
+        yield
+        return
+    signal.signal(signal.SIGINT, lambda _number, _frame: UNINTERRUPTED.interrupt(KeyboardInterrupt()))
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGINT, signal.default_int_handler)

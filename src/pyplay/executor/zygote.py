@@ -21,6 +21,7 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from pyplay.contract.interrupts import UNINTERRUPTED, deferrable_ctrl_c
 from pyplay.diagnostics.bugs import (
     BUG_STATUS,
     OUT_OF_RESOURCES_STATUS,
@@ -66,13 +67,14 @@ class Zygote:
         gc.freeze()
         _flush()
         try:
-            self._pid = fork_safety.fork()
+            # Python would drop a KeyboardInterrupt from a fork hook, such as the one that closes the ledger.
+            with deferrable_ctrl_c(), UNINTERRUPTED:
+                self._pid = fork_safety.fork()
+                if self._pid == 0:
+                    _run_and_exit(lambda: _serve(ours, theirs, load, set_up))
         except OSError as error:
             ours.close()
             raise _start_error(error) from error
-        else:
-            if self._pid == 0:
-                _run_and_exit(lambda: _serve(ours, theirs, load, set_up))
         finally:
             gc.unfreeze()
             theirs.close()

@@ -11,6 +11,7 @@ import gc
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
+from pyplay.contract.interrupts import deferrable_ctrl_c
 from pyplay.executor.inputs import WorkerInputs
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.send_inputs import send_inputs
@@ -144,7 +145,7 @@ def _run_plays(
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
     from pyplay.run.checks.static import check_plays  # noqa: PLC0415
     from pyplay.run.retry_files import RetryFiles  # noqa: PLC0415
-    from pyplay.run.signals import deferrable_ctrl_c, unwinding_on_signals  # noqa: PLC0415
+    from pyplay.run.signals import unwinding_on_signals  # noqa: PLC0415
     from pyplay.templating.watch import RenderWatch  # noqa: PLC0415
     from pyplay.variables.fact_cache import BoundedCache  # noqa: PLC0415
 

@@ -71,16 +71,3 @@ def unwinding_on_signals(before_exit: Callable[[], None]) -> Generator[Callable[
             signal.signal(number, signal.SIG_DFL)
         if caught:
             os.kill(os.getpid(), caught[0][0])
-
-
-@contextmanager
-def deferrable_ctrl_c() -> Generator[None]:
-    """Within the block, Ctrl-C waits for the steps that are `UNINTERRUPTED`. Somebody else's handler stays."""
-    if signal.getsignal(signal.SIGINT) is not signal.default_int_handler:
-        yield
-        return
-    signal.signal(signal.SIGINT, lambda _number, _frame: UNINTERRUPTED.interrupt(KeyboardInterrupt()))
-    try:
-        yield
-    finally:
-        signal.signal(signal.SIGINT, signal.default_int_handler)
