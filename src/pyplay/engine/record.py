@@ -53,3 +53,7 @@ class Recorder:
     def facts(self, host: str) -> Variables:
         """Return the facts of `host`."""
         return self._store.facts(host)
+
+    def registered(self, host: str, name: str) -> object:
+        """Return the result that `host` has registered as `name`, or None."""
+        return self._store.layer("set_facts", host).get(name)

@@ -118,7 +118,9 @@ class ProgressJournal(ForwardingObserver):
         history = None if self.is_dry else self.history
         self.files = PendingFiles(name, self.context.inventory, self._warn_not_stored, history, self._applies)
         save = None if self.is_dry else self._save_pending
-        self.pending = PendingHandlers(self.context.observer, {}, save, on_run=self._clear_handler)
+        self.pending = PendingHandlers(
+            self.context.observer, {}, save, on_run=self._clear_handler, warn=self._warn_of_earlier
+        )
 
     def _save_pending(self, pending: Mapping[str, Mapping[str, str]]) -> None:
         self.files.save(pending)
@@ -218,6 +220,11 @@ class ProgressJournal(ForwardingObserver):
             message = text.format(self.files.labels.get(key, key), some_of(hosts))
             self.context.reporter.warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
 
+    def _warn_of_earlier(self, warning: Diagnostic) -> None:
+        """Show a `warning` under `--run-pending-handlers`. The handlers that a resumed run carries over are its own."""
+        if self._runs_earlier and not self.is_dry:
+            self.context.reporter.warn(warning)
+
     def _warn_not_stored(self, error: OSError) -> None:
         if not self._has_warned and self.project.options.verbosity and not self.project.caller.core_form:
             self._has_warned = True
@@ -229,6 +236,7 @@ class ProgressJournal(ForwardingObserver):
         self.batch = batch = cast("Batch", batch)
         self.batched.update(batch.hosts)
         self._batch_count += 1
+        self.pending.batch_made(batch)
         if self.history is not None:
             self.history.hosts_began(self._playbook, filter(self.takes_part, batch.hosts))
 
@@ -265,7 +273,7 @@ class ProgressJournal(ForwardingObserver):
                 entry = self._open[host, task.address] = SentTask(task, self._batch_count, flags)
                 self.entries[host].append(entry)
                 self.log.entry_changed(host, entry)
-        return self.context.observer.rounds(iterator, task, rounds)
+        return self.context.observer.rounds(iterator, task, self.pending.with_earlier_changes(rounds))
 
     def _entry_of(self, host: str, task_id: int) -> SentTask | None:
         task = self.context.loader.tasks.get(task_id)

@@ -13,17 +13,20 @@ address.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.engine.state import Phase
 from pyplay.playbook.addresses import stable_address
 from pyplay.playbook.model import Play, Task
+from pyplay.resume.earlier_changes import EarlierChanges
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.contract.messages import Round, TaskResult
+    from pyplay.engine.batch import Batch
     from pyplay.engine.context import Observer
     from pyplay.engine.iterator import PlayIterator
 
@@ -52,7 +55,10 @@ class PendingHandlers(ForwardingObserver):
 
     `earlier` holds those handlers by host. `save` is called with the hosts whose pending handlers have changed, and
     `on_run` with each host and handler that has run. A handler that includes tasks has run once those have succeeded.
+    `warn` is told if a handler of an earlier run does not do its work.
     """
+
+    _batch: Batch
 
     def __init__(
         self,
@@ -61,13 +67,17 @@ class PendingHandlers(ForwardingObserver):
         save: Callable[[ByHost], None] | None = None,
         *,
         on_run: Callable[[str, Task], None] | None = None,
+        warn: Callable[[Diagnostic], None] = lambda _: None,
     ) -> None:
         super().__init__(observer)
-        self._save, self._on_run = save, on_run
+        self._save, self._on_run, self._warn = save, on_run, warn
         self._including: dict[str, Task] = {}  # by host, the handler whose included tasks are running
         self._run_once_hosts: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
         # Handlers from earlier runs that this run has not notified yet.
         self._carried_over: dict[str, dict[str, str]] = {}
+        self._left_over: defaultdict[str, set[str]] = defaultdict(set)  # those that have not run yet
+        self._earlier_notifiers: defaultdict[str, set[str]] = defaultdict(set)  # the tasks that had notified them
+        self._earlier_changes = EarlierChanges()
         self._pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
         self._reached_tasks: defaultdict[str, set[str]] = defaultdict(set)
         self._unsaved_hosts: set[str] = set()
@@ -88,6 +98,8 @@ class PendingHandlers(ForwardingObserver):
         """Have `host` run the `handlers` that an earlier run left pending."""
         self._carried_over.setdefault(host, {}).update(handlers)
         self._pending[host].update(handlers)
+        self._left_over[host].update(handlers)
+        self._earlier_notifiers[host].update(handlers.values())
 
     def add(self, host: str, handlers: Iterable[Task], address: str) -> None:
         """Record that the task at `address` has notified `handlers`."""
@@ -102,6 +114,7 @@ class PendingHandlers(ForwardingObserver):
         """Record that `handler` has run."""
         self._carried_over.get(host, {}).pop(handler_key(handler), None)
         self._pending[host].pop(handler_key(handler), None)
+        self._left_over[host].discard(handler_key(handler))
         self._unsaved_hosts.add(host)
         if self._on_run is not None:
             self._on_run(host, handler)
@@ -123,6 +136,11 @@ class PendingHandlers(ForwardingObserver):
         self._last_flush = play.flush_points[-1]
         self._observer.play_began(play, hosts)
 
+    def batch_made(self, batch: object) -> None:
+        """Remember the batch, which knows its handlers and variables."""
+        self._batch = cast("Batch", batch)
+        self._observer.batch_made(batch)
+
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
     ) -> None:
@@ -140,10 +158,23 @@ class PendingHandlers(ForwardingObserver):
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record that a notifying task was reached, or that a handler has run."""
         host, self._address = result.host, task.address
-        if self._carried_over.get(host):
-            self._reached_tasks[host].add(name_digest(stable_address(task.address)))
+        if notifiers := self._earlier_notifiers.get(host):
+            digest = name_digest(stable_address(task.address))
+            self._reached_tasks[host].add(digest)
+            self._earlier_changes.hide(self._batch, host)
+            if result.register:
+                self._earlier_changes.registered(host, result.register, had_changed=digest in notifiers)
+            if iterator.state(host).phase is Phase.HANDLERS and handler_key(task) in self._left_over[host]:
+                self._warn_unless_done(task, result)
         self.follow_handler(iterator, task, result)
         self._observer.result_received(iterator, task, result)
+
+    def _warn_unless_done(self, handler: Task, result: TaskResult) -> None:
+        """Warn if `result` shows that a `handler` of an earlier run has not done its work."""
+        if result.skipped:
+            message = f"the pending handler '{handler.label}' is skipped on {result.host}, and will not be tried again"
+            hint = "an earlier run notified it; if its work is still needed, do that by hand"
+            self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
 
     def follow_handler(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record what `result` says about a handler: that it has run, or that its included tasks begin or end."""
@@ -183,7 +214,13 @@ class PendingHandlers(ForwardingObserver):
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Save the pending handlers before the next task is sent."""
         self.write()
-        return self._observer.rounds(iterator, task, rounds)
+        return self._observer.rounds(iterator, task, self.with_earlier_changes(rounds))
+
+    def with_earlier_changes(self, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Return `rounds`, in which handlers see the changes that have left some of them pending."""
+        if not self._earlier_notifiers:
+            return rounds
+        return [self._earlier_changes.show(self._batch, work) for work in rounds]
 
     def write(self, finished: Iterable[str] = ()) -> None:
         """Save the pending handlers.

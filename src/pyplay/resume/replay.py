@@ -327,7 +327,7 @@ class Replay(ProgressJournal):
     def _run(self, iterator: PlayIterator, task: Task, work: Round, places: Mapping[str, Step]) -> Sequence[Round]:
         """Return the rounds that really run `task`. `places` holds the hosts that had begun it."""
         self._reporter.task_runs(task.id, work.hosts)
-        self._add_entries(iterator, task, [work])
+        (work,) = self._add_entries(iterator, task, [work])
         rounds: dict[str, Round | None] = {}  # of the hosts that do not simply run the task
         for host, place in places.items():
             entry, is_done = self.entries[host][-1], bool(place.doubt) and host in self._done

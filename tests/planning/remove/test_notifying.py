@@ -10,7 +10,7 @@ import pytest
 def write(pyplay, sites, handlers, notify=("Reload", "Tell")):
     tasks = [
         {"set_fact": {"log": "{{ playbook_dir }}/log"}},
-        {"copy": {"dest": "sites/{{ item }}", "content": ""}, "loop": sites, "notify": notify},
+        {"copy": {"dest": "sites/{{ item }}", "content": ""}, "loop": sites, "notify": notify, "register": "made"},
     ]
     play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": handlers}
     pyplay.write({"sites/.keep": "", "site.yml": json.dumps([play])})
@@ -39,7 +39,7 @@ def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay)
 def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
     write(pyplay, ["a", "b"], [RELOAD, TELL])
     pyplay(*APPLY)
-    write(pyplay, ["a"], [RELOAD, TELL])
+    write(pyplay, ["a"], [RELOAD | {"when": "made is changed"}, TELL])
     pyplay.write({"broken": ""})
     done = pyplay(*APPLY)
     assert (done.code, "The handler Reload the server failed on localhost" in done.out) == (2, True), done

@@ -43,7 +43,7 @@ class ApplyProgress(PendingNotifications):
         earlier: ByHost,
         save: Callable[[ByHost], None] | None,
     ) -> None:
-        super().__init__(observer, earlier, self._store, on_run=self._has_run)
+        super().__init__(observer, earlier, self._store, on_run=self._has_run, warn=console.warn)
         self.playbooks, self._save_in_ledger = playbooks, save
         # `unfinished_hosts` reads how far the run has got from `playbooks` and these three.
         self.plays: list[tuple[Play, Sequence[str]]] = []

@@ -89,7 +89,7 @@ def _run_planning(
             playbooks,
             project.caller.zygote,
             mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
-            observer=PendingNotifications(planner, owed),
+            observer=PendingNotifications(planner, owed, warn=console.warn),
             observing=tracker.observing if tracker else nullcontext,
         )
         if exit_code == INTERRUPTED:

@@ -7,7 +7,7 @@ notifies nothing, so nginx would keep its old configuration. With this record, i
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.contract.messages import TaskResult
-    from pyplay.engine.batch import Batch
     from pyplay.engine.iterator import PlayIterator
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playbook.model import Task
@@ -41,13 +40,6 @@ class PendingNotifications(PendingHandlers):
 
     The base class has them by host in `_pending`. Those that earlier runs have left are also in `_carried_over`.
     """
-
-    _batch: Batch
-
-    def batch_made(self, batch: object) -> None:
-        """Remember the batch, which knows its handlers."""
-        self._batch = cast("Batch", batch)
-        self._observer.batch_made(batch)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Keep the handlers of a network device's call that got no answer. No later check shows if it made a change."""
@@ -74,7 +66,7 @@ class PendingNotifications(PendingHandlers):
                 self.carry_over(host, {handler_key(handler): notifier for handler in handlers})
 
 
-def notifications(names: Iterable[str], address: str = "") -> dict[str, str]:
+def notifications(names: Iterable[str], address: str) -> dict[str, str]:
     """Return the pending handlers for the `names` that the task at `address` has notified."""
     notifier = name_digest(stable_address(address))
     return {NOTIFY + name: notifier for name in names}

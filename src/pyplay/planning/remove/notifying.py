@@ -184,5 +184,6 @@ def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
     for removal in removals:
         for host, _play, name in removal.handlers:
-            pending[host] |= notifications((name,))
+            notifier = next(claim for claim in removal.claims if claim.host == host and name in claim.notify)
+            pending[host] |= notifications((name,), notifier.address)
     return dict(pending)
