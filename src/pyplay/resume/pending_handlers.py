@@ -175,6 +175,10 @@ class PendingHandlers(ForwardingObserver):
             message = f"the pending handler '{handler.label}' is skipped on {result.host}, and will not be tried again"
             hint = "an earlier run notified it; if its work is still needed, do that by hand"
             self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
+        elif result.failed and not result.ignored:
+            message = f"the handler '{handler.label}' is pending from an earlier run, and stays so while it fails"
+            hint = "correct the handler; to give it up, delete it, or give it `when: false` for one run"
+            self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
 
     def follow_handler(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record what `result` says about a handler: that it has run, or that its included tasks begin or end."""

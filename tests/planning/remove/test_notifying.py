@@ -71,3 +71,19 @@ def test_a_removal_counts_as_a_change_in_the_registered_result_of_its_task(pypla
         pyplay.write({"site.yml": json.dumps([play]), "inner.yml": json.dumps([task("included", ["a", *dropped])])})
         done = pyplay(*APPLY)
     assert [name for name in names if f"Ran the handler {name} " in done.out] == ["sites", "emptied", "included"], done
+
+
+@pytest.mark.long
+def test_a_pending_handler_whose_variable_is_gone_names_the_way_out(pyplay):
+    handlers = [TELL | {"when": "made is changed"}]
+    write(pyplay, ["a"], handlers, ["Tell"])
+    pyplay(*APPLY)
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"debug": {}}]}
+    pyplay.write({"site.yml": json.dumps([play | {"handlers": handlers}])})
+    assert pyplay(*APPLY).code == 2
+    done = pyplay(*APPLY)
+    assert done.err.count("the handler 'Tell' is pending from an earlier run") == 1, done
+    assert "to give it up, delete it" in done.err
+    pyplay.write({"site.yml": json.dumps([play])})
+    assert pyplay(*APPLY).code == 0
+    assert pyplay("status", "-i", "localhost,", "--exit-code").code == 0
