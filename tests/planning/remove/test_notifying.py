@@ -19,6 +19,7 @@ def write(pyplay, sites, handlers, notify=("Reload", "Tell")):
 RELOAD = {"name": "Reload the server", "listen": "Reload", "shell": "test ! -e broken && echo $(ls sites) >>{{ log }}"}
 TELL = {"name": "Tell", "debug": {}}
 APPLY = "apply", "site.yml", "--auto-approve", "--prune"
+STATUS = "status", "-i", "localhost,", "--exit-code"
 
 
 @pytest.mark.long
@@ -43,8 +44,10 @@ def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
     pyplay.write({"broken": ""})
     done = pyplay(*APPLY)
     assert (done.code, "The handler Reload the server failed on localhost" in done.out) == (2, True), done
+    (row,) = json.loads(pyplay(*STATUS, "--json").out)["rows"]
+    assert (row["states"], row["pending_handlers"]) == (["failed", "pending"], ["Reload the server", "Tell"])
     (pyplay.root / "broken").unlink()
-    assert pyplay(*APPLY).code == 0
+    assert (pyplay(*APPLY).code, pyplay(*STATUS).code) == (0, 0)
     assert (pyplay.root / "log").read_text() == "a b\na\n"
 
 
@@ -86,4 +89,4 @@ def test_a_pending_handler_whose_variable_is_gone_names_the_way_out(pyplay):
     assert "to give it up, delete it" in done.err
     pyplay.write({"site.yml": json.dumps([play])})
     assert pyplay(*APPLY).code == 0
-    assert pyplay("status", "-i", "localhost,", "--exit-code").code == 0
+    assert pyplay(*STATUS).code == 0

@@ -128,18 +128,28 @@ def apply_plan(
         is_partial_run = code or restricting_option(project)  # it has failed, or has an option such as `--tags`
         progress.write(finished=() if is_partial_run else plan.hosts)
         if recording is not None:
-            code = _run_removals(project, console, recording, applier, code=code)
+            code = _run_removals(project, console, playbooks, recording, applier, code=code)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
 
-def _run_removals(project: Project, console: Console, recording: ApplyRecording, applier: Applier, *, code: int) -> int:
+def _run_removals(
+    project: Project,
+    console: Console,
+    playbooks: Sequence[LoadedPlaybook],
+    recording: ApplyRecording,
+    applier: Applier,
+    *,
+    code: int,
+) -> int:
     """Remove the replaced resources, and then the *orphans*, which no task manages any more. Return the exit code."""
     plan = applier.plan
     if any(plan.replacements):
         remover = Remover(project, console, recording.ledger)
         code = _remove_old_resources(remover, applier, recording.stack, recording.run, code=code)
     unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
-    return prune(project, console, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers)
+    return prune(
+        project, console, playbooks, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
+    )
 
 
 def _items_from(project: Project, plan: Approvals, host: str, task_id: int, position: int) -> list[tuple[str, str]]:

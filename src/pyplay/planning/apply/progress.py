@@ -9,7 +9,7 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.planning.record.pending_handlers import NOTIFY, PendingNotifications
+from pyplay.planning.record.pending_handlers import NOTIFY, PendingNotifications, handler_labels
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import handler_key
 from pyplay.resume.unfinished import unfinished_hosts
@@ -95,6 +95,8 @@ class ApplyProgress(PendingNotifications):
             files.save(of_playbook)
             return
         self._save_in_ledger(pending)
+        if pending and self.batch is not None:
+            files.labels.update(handler_labels(self.batch))
         for host, handlers in pending.items():
             added_or_cleared = self._stored.get(host, set[str]()).symmetric_difference(handlers)
             for key in added_or_cleared:

@@ -13,6 +13,7 @@ from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import steps_of
 from pyplay.playbook.addresses import stable_address
+from pyplay.playbook.walk import tasks_of
 from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
 from pyplay.startup.dataclass import replace
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.contract.messages import TaskResult
+    from pyplay.engine.batch import Batch
     from pyplay.engine.iterator import PlayIterator
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playbook.model import Task
@@ -64,6 +66,12 @@ class PendingNotifications(PendingHandlers):
                 notifier = self._carried_over[host].pop(key)
                 del self._pending[host][key]
                 self.carry_over(host, {handler_key(handler): notifier for handler in handlers})
+                self._unsaved_hosts.add(host)
+
+
+def handler_labels(batch: Batch) -> dict[str, str]:
+    """Return the names of the handlers of `batch`, by key."""
+    return {handler_key(handler): str(handler.label) for handler in tasks_of([batch.handlers.block])}
 
 
 def notifications(names: Iterable[str], address: str) -> dict[str, str]:

@@ -11,7 +11,7 @@ from collections import defaultdict
 from contextlib import nullcontext
 from copy import copy
 from functools import cache, partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from pyplay.engine.context import Observer
 from pyplay.planning.model.steps import CONTROLLER, HostPlan
@@ -19,6 +19,7 @@ from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.pending_handlers import (
     PendingNotifications,
     add_pending,
+    handler_labels,
     notifications,
     read_pending,
     write_pending,
@@ -36,9 +37,11 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from pyplay.contract.messages import TaskResult
+    from pyplay.engine.batch import Batch
     from pyplay.engine.context import RunContext
     from pyplay.engine.handlers import Handlers
     from pyplay.engine.iterator import PlayIterator
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.model.steps import Plan
     from pyplay.planning.record.recorded_runs import Recording
@@ -88,11 +91,16 @@ class PruneHandlers(Observer):
     Create this before anything is removed. It stores the handlers as pending, so that a crash cannot lose them.
     """
 
-    def __init__(self, remover: Remover, recording: Recording, removals: Sequence[Removal]) -> None:
+    def __init__(
+        self, remover: Remover, playbooks: Sequence[LoadedPlaybook], recording: Recording, removals: Sequence[Removal]
+    ) -> None:
         self._remover, self._recording = remover, recording
+        self._history = remover.console.history() if remover.console.history else None
+        self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
         self._planned = _pending_for(removals)
         self._earlier = read_pending(recording.ledger, recording.stack) if self._planned else {}
         self._answers: Mapping[tuple[str, str], object] = {}
+        self._batches: list[Batch] = []
         add_pending(recording.ledger, recording.stack, self._planned)
 
     def flush(self, answers: Mapping[tuple[str, str], object]) -> int:
@@ -131,11 +139,26 @@ class PruneHandlers(Observer):
             pending.end_includes(() if code else due)
         finally:
             pending.write()
+            self._log_pending(pending)
         if waiting_hosts := sorted(host for host in due if pending.of(host)):
             self._remover.print_line(
                 f"Handlers are still pending on {', '.join(waiting_hosts)}; the next apply runs them."
             )
         return code
+
+    def _log_pending(self, pending: PendingNotifications) -> None:
+        """Tell the history which handlers have not run, so that `pyplay status` shows them."""
+        if self._history is None:
+            return
+        for batch in self._batches:
+            playbook, labels = self._playbook_of[batch.play.id], handler_labels(batch)
+            for host in batch.hosts:
+                for key in labels.keys() & pending.of(host):
+                    self._history.handler_changed(playbook, host, key, labels[key], is_pending=True)
+
+    def batch_made(self, batch: object) -> None:
+        """Remember the batch, which knows the names of its handlers."""
+        self._batches.append(cast("Batch", batch))
 
     def _without_tasks(self, context: RunContext) -> AbstractContextManager[RunContext]:
         """Return `context`, changed so that the plays only flush their handlers, with the variables of the apply."""
@@ -163,12 +186,14 @@ class PruneHandlers(Observer):
         return self._answers.get((play.address, str(entry["name"])))
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Report the result of a handler."""
-        del iterator
+        """Report the result of a handler. A failure that is neither ignored nor rescued fails its host's status."""
         name = task.titled(result.name or task.action)
         if result.failed or result.unreachable:
             detail = "" if result.private else f": {str(result.result.get('msg'))[:MAX_REASON_LENGTH]}"
-            self._remover.print_line(f"The handler {name} failed on {result.host}{detail}")
+            failure = f"The handler {name} failed on {result.host}{detail}"
+            self._remover.print_line(failure)
+            if self._history is not None and not result.ignored and not iterator.state(result.host).guarded:
+                self._history.reverted(result.host, name, task.action, (), failure)
         elif result.skipped and "false_condition" in result.result:
             self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:

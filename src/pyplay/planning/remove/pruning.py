@@ -35,6 +35,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
@@ -150,6 +151,7 @@ def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
 def prune(
     project: Project,
     console: Console,
+    playbooks: Sequence[LoadedPlaybook],
     recording: Recording,
     orphans: Orphans,
     *,
@@ -183,7 +185,7 @@ def prune(
         remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
     due = [removal for removal in orphans.removals if removal.key.scope not in unfinished_by_scope]
     removals = list(recheck_orphans(remover, due, recording.run))
-    handlers = PruneHandlers(remover, recording, removals)
+    handlers = PruneHandlers(remover, playbooks, recording, removals)
     code, counts = remover.carry_out(removals, recording.stack, "prune")
     remover.print_line(f"Pruned: {counts}.")
     return handlers.flush(answers) or code
@@ -231,7 +233,7 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
             is_needed = removal.disposition is Disposition.REMOVE and removal.key.id in needed
             if is_needed or _has_changed(removal, entries.get(removal.key), run):
                 reason = f"{describe(removal.entry)} is no longer an orphan"
-                remover.report_deviation(f"{scope} no longer matches the plan, and was not pruned: {reason}")
+                remover.report_deviation(removal, f"{scope} no longer matches the plan, and was not pruned: {reason}")
                 break
         else:
             yield from planned

@@ -264,10 +264,11 @@ class Remover:
         self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {reason}")
         self._history.add_failure(removal, reason or problem)
 
-    def report_deviation(self, text: str) -> None:
-        """Report a deviation from the plan, and set the exit code accordingly."""
+    def report_deviation(self, removal: Removal, text: str) -> None:
+        """Report that `removal` deviates from the plan, and set the exit code accordingly."""
         self._code = StaleError.exit_code
         self.print_line(text)
+        self._history.add_failure(removal, "it no longer matches the plan")
 
     def print_line(self, text: str) -> None:
         """Print a line that may contain untrusted text from a host."""
