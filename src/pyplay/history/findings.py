@@ -106,7 +106,10 @@ class _Log:
         unfinished = {self._name(host) for (host,) in tables.get("unfinished", ())}
         is_known = self._outcome in ("ok", "declined") or "concluded" in tables
         for host, failure in failures.items():
-            has_finished = has_ended or (is_known and host not in unfinished)
+            if self._is_reverting() and not is_known:
+                has_finished = host in changed  # a machine's removals are recorded together, when they have ended
+            else:
+                has_finished = has_ended or (is_known and host not in unfinished)
             result = failure or ("unreachable" if host in unreached else self._result(has_finished=has_finished))
             for aspect in self._aspects(result, changed[host]):
                 yield host, aspect, result, changed[host]
@@ -121,10 +124,16 @@ class _Log:
             end = earlier + 1
         return range(0), False
 
+    def _is_reverting(self) -> bool:
+        """Whether the run is a destroy or undo. The apply of a saved destroy has hosts, but no play and no recap."""
+        has_hosts = "members" in self._tables or "reverted" in self._tables
+        has_played = "starts" in self._tables or "hosts" in self._tables
+        return self._kind in ("destroy", "undo") or (has_hosts and not has_played)
+
     def _result(self, *, has_finished: bool) -> str:
         """Return the result of a host on which no task has failed."""
-        if self._kind in ("destroy", "undo") or ("reverted" in self._tables and "hosts" not in self._tables):
-            return "reverted"
+        if self._is_reverting():
+            return "reverted" if has_finished else "interrupted"
         if has_finished:
             return "ok" if self._is_whole else "partial"
         # In a plan or an old log, another host has failed, and nothing says whether that has stopped this one.

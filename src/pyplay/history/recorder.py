@@ -153,6 +153,14 @@ class HistoryRecorder(Reporter):
                 self._members.add(host)
                 self.journal.add("members", name, self._name(host))
 
+    def destroy_began(self, hosts: Sequence[str]) -> None:
+        """Record that the run's playbooks are about to be destroyed on `hosts`."""
+        for playbook in self._run.head.playbooks:
+            for host in hosts:
+                self.journal.add("members", self._name(playbook), self._name(host))
+        self._add_addresses(hosts)
+        self.journal.flush()
+
     def handler_changed(self, playbook: str, host: str, key: str, name: str, *, is_pending: bool) -> None:
         """Record that a handler is pending on `host`, or is no longer."""
         self.journal.add("handlers", *map(self._name, (playbook, host, key, name)), is_pending)

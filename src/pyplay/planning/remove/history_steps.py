@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import IDENTITY
@@ -12,8 +13,9 @@ from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.remove.dispositions import describe
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
+    from collections.abc import Collection, Generator, Iterable, Sequence
 
+    from pyplay.ledger.model import Key
     from pyplay.run.console import Console
 
 
@@ -22,6 +24,20 @@ class HistorySteps:
 
     def __init__(self, console: Console, machines: Collection[str]) -> None:
         self._console, self._machines = console, machines
+
+    @contextmanager
+    def destroying(self, removals: Iterable[Removal], completed: Collection[Key]) -> Generator[None]:
+        """Record the hosts of a destroy before the block, and then those whose `removals` are not all `completed`."""
+        if self._console.history is None:
+            yield
+            return
+        history = self._console.history()
+        due = [removal for removal in removals if removal.disposition is not Disposition.KEEP]
+        history.destroy_began(sorted(set(map(self._host_of, due))))
+        try:
+            yield
+        finally:
+            history.concluded({self._host_of(removal) for removal in due if removal.key not in completed})
 
     def add_changes(self, removals: Iterable[Removal]) -> None:
         """Add `removals`, which have changed one machine. Those of the same host and task make one step."""
@@ -35,12 +51,14 @@ class HistorySteps:
         """Add `removal` as a step that has failed."""
         self._add_step(removal, (), reason)
 
+    def _host_of(self, removal: Removal) -> str:
+        is_other_name_of_controller = removal.machine == CONTROLLER and removal.claim.host not in self._machines
+        return removal.claim.host if is_other_name_of_controller else removal.machine
+
     def _add_step(self, removal: Removal, resources: Sequence[tuple[str, str]], failure: str = "") -> None:
         if self._console.history is None:
             return
-        host, claim = removal.machine, removal.claim
-        if host == CONTROLLER and claim.host not in self._machines:  # the host is this machine, under another name
-            host = claim.host
+        host, claim = self._host_of(removal), removal.claim
         changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
         if failure:
             failure = f"{describe(removal.entry)}: {failure}"

@@ -13,6 +13,7 @@ server such as a database. A removal's *machine* is where its module runs.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from contextlib import nullcontext
 from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any
@@ -89,6 +90,7 @@ class Remover:
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[Disposition] = Counter()
         self.done: list[Removal] = []
+        self._completed: set[Key] = set()
         self._code = 0
 
     @cached_property
@@ -190,6 +192,7 @@ class Remover:
         for scope, group in by_scope(removals).items():
             completed = [(removal, (outcomes or {}).get(removal.key, RemovalAnswer(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
+            self._completed.update(removal.key for removal in group)
             for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
                 self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.disposition] += 1
                 if removal.changes and outcome.status is Status.DONE:
@@ -216,7 +219,13 @@ class Remover:
         for group in by_machine.values():
             if not any(removal.changes for removal in group):  # this machine needs no call
                 self.record(group)
-        self.call_machines(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
+        try:
+            with self._history.destroying(removals, self._completed) if operation == "destroy" else nullcontext():
+                self.call_machines(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
+        except KeyboardInterrupt:
+            self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")
+            self.print_line("To finish it, repeat the command. A saved plan must be made again.")
+            raise
         changed = self._counts[Disposition.REMOVE] + self._counts[Disposition.RESTORE]
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
         is_limited = self.project.options.limit or self.unknown_hosts

@@ -1,0 +1,44 @@
+"""What an interrupted destroy says, and what the status is until it has been repeated."""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+
+import pytest
+from command_line import PYPLAY
+from waiting import shell_wait, wait_until
+
+DESTROY = "destroy", "site.yml", "--auto-approve"
+
+
+def states(pyplay):
+    (row,) = json.loads(pyplay("status", "-i", "localhost,", "--json").out)["rows"]
+    return row["states"]
+
+
+@pytest.mark.long
+def test_the_status_is_interrupted_until_the_destroy_is_repeated(pyplay):
+    removed, released = pyplay.root / "removed", pyplay.root / "released"
+    hold = {"events": ["after_destroy"], "actions": [{"shell": f"touch {removed}; {shell_wait(released)}"}]}
+    task = {"copy": {"dest": "conf", "content": ""}, "vars": {"pyplay_lifecycle": {"action_trigger": [hold]}}}
+    pyplay.play(json.dumps([task]), "--syntax-check")
+    assert pyplay("apply", "site.yml", "--auto-approve").code == 0
+    with subprocess.Popen(
+        [*PYPLAY, *DESTROY],
+        cwd=pyplay.root,
+        env=pyplay.environ,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    ) as destroy:
+        try:
+            assert wait_until(removed.exists)
+            destroy.send_signal(signal.SIGINT)
+            output, _ = destroy.communicate(timeout=60)
+        finally:
+            released.touch()
+    assert "To finish it, repeat the command." in output
+    assert states(pyplay) == ["interrupted"]
+    assert (pyplay(*DESTROY).code, states(pyplay)) == (0, ["reverted"])
