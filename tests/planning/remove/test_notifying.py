@@ -90,3 +90,12 @@ def test_a_pending_handler_whose_variable_is_gone_names_the_way_out(pyplay):
     pyplay.write({"site.yml": json.dumps([play])})
     assert pyplay(*APPLY).code == 0
     assert pyplay(*STATUS).code == 0
+
+
+@pytest.mark.long
+def test_a_destroy_takes_pending_handlers_out_of_the_status(pyplay):
+    write(pyplay, ["a"], [RELOAD, TELL])
+    pyplay.write({"broken": ""})
+    assert pyplay(*APPLY).code == 2
+    assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
+    assert "1 host: 1 reverted." in pyplay(*STATUS).out

@@ -138,9 +138,20 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
     code = carry_out(remover, removals, stack, "destroy") if removals else 0
     if not code and not remover.project.request.only:
-        hosts = {removal.claim.host for removal in removals} & read_pending(remover.ledger, stack).keys()
-        write_pending(remover.ledger, stack, {host: {} for host in hosts})
+        _drop_pending_handlers(remover, stack, {removal.claim.host for removal in removals})
     return code
+
+
+def _drop_pending_handlers(remover: Remover, stack: str, hosts: Collection[str]) -> None:
+    """Drop the pending handlers of `hosts` from the ledger, and from the status."""
+    pending = {host: keys for host, keys in read_pending(remover.ledger, stack).items() if host in hosts}
+    write_pending(remover.ledger, stack, {host: {} for host in pending})
+    if remover.console.history is None:
+        return
+    for playbook in remover.project.request.playbooks:
+        for host, keys in pending.items():
+            for key in keys:
+                remover.console.history().handler_changed(playbook, host, key, name="", is_pending=False)
 
 
 def _explain_absent_resource(removal: Removal) -> Removal:
