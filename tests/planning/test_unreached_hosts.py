@@ -64,6 +64,6 @@ def test_markdown_and_apply_name_them_too(pyplay):
     assert markdown.startswith(f"**{summary}**")
     assert "<code>b</code>" in markdown
     applied = pyplay("apply", *WORDS, "site.yml", "--auto-approve")
-    assert summary in applied.out
+    assert f"{summary}\nThe apply goes on, but stops each host that was not planned" in applied.out
     assert applied.code
     assert not (pyplay.root / "b").exists()

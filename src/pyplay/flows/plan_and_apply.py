@@ -131,6 +131,10 @@ def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watc
         PlanText(console.output).write(proposal.document)
         if proposal.plan.has_work and not request.auto_approve and not is_approved(console):
             return None
+        if not proposal.plan.is_complete:
+            console.output.line(
+                "The apply goes on, but stops each host that was not planned before it changes anything."
+            )
         caller = replace(caller, zygote=None)
         return carry_out(proposal, run, request, caller, watch, earlier=project, locks=early_locks.locks)
 
