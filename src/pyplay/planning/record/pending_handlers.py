@@ -48,7 +48,7 @@ class PendingNotifications(PendingHandlers):
         is_on_device = result.uncommitted is not None
         if is_on_device and result.in_doubt:
             names = (name for step in steps_of(result) for name in step.notify)
-            self.add_keys(result.host, notifications(names), task.address)
+            self.add_keys(result.host, notifications(names, task.address), task.address)
         super().result_received(iterator, task, result)
 
     def meta_reached(
