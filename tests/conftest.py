@@ -56,7 +56,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     """Carry out the markers and `--passed`. Of a file's parity cases, all but every eighth are slow."""
     counts: Counter[object] = Counter()
     for item in items:
-        if item.get_closest_marker("parity") and not item.get_closest_marker("slow"):
+        if item.get_closest_marker("parity") and not any(map(item.get_closest_marker, ("slow", "sample"))):
             if counts[item.path] % SAMPLE:
                 item.add_marker(pytest.mark.slow)
             counts[item.path] += 1
