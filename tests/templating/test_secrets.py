@@ -19,9 +19,11 @@ from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, en
 from pyplay.templating.compiler.calls import wrap_function
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.registry import FILTERS
+from pyplay.templating.secrecy.decoding import encoded_spans
 from pyplay.templating.secrecy.exact import MAX_SECRETS, ExactSecrets
-from pyplay.templating.secrecy.forms import MIN_LENGTH
-from pyplay.templating.secrets import MASK, MAX_DERIVED_PER_TEMPLATE, SecretTexts, SecretWord
+from pyplay.templating.secrecy.forms import MIN_LENGTH, forms_of
+from pyplay.templating.secrecy.index import SecretIndex, mask_spans
+from pyplay.templating.secrets import MASK, SecretTexts, SecretWord
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -176,15 +178,32 @@ def test_any_number_of_derived_values_is_remembered() -> None:
 
 
 @pytest.mark.parametrize("between", ["','", "\\n"], ids=["values", "lines"])
-def test_a_host_that_knows_a_secret_fails_only_its_own_template(
-    make_templar: Callable[..., Templar], between: str
-) -> None:
-    many = between.join(f"v{number:05}\\u0041" for number in range(MAX_DERIVED_PER_TEMPLATE + 500))
+def test_no_number_of_derived_values_fails_a_template(make_templar: Callable[..., Templar], between: str) -> None:
+    many = between.join(f"v{number:05}\\u0041" for number in range(20_500))
     environment = TemplateEnvironment(Settings(), filters=FILTERS)
     one = make_templar(environment=environment, secret=sealed("wombat"), said=f"['{many}', 'wombat']".replace("'", '"'))
-    with pytest.raises(TemplateError, match="too many to mask"):
-        one.resolve(Trusted("{{ [secret, said | from_json] }}"))
-    assert one.environment.secrets.mask(one.resolve(Trusted("{{ secret | upper }}"))) == MASK
+    assert one.resolve(Trusted("{{ [secret, said | from_json] }}"))[1][-2].endswith("v20499A")
+    assert environment.secrets.mask("v00000A v20499A public") == f"{MASK} {MASK} public"
+
+
+def test_the_public_lines_around_a_replaced_secret_stay_public() -> None:
+    texts = SecretTexts()
+    texts.add("wombat")
+    texts.derive(["deny one\nallow wombat\ndeny two"], "deny one\nallow WOMBAT\ndeny two")
+    assert list(texts) == ["wombat", "allow WOMBAT"]
+
+
+@given(st.text("ab '\"\\/+%\t\x1b\xa0é€😀", min_size=2, max_size=50))
+def test_one_of_very_many_secrets_is_found_in_all_its_forms(middle: str) -> None:
+    index, secret = SecretIndex(), f"x{middle}y"
+    index.add(secret, is_word=False)
+    for form in {show(secret) for show in SHOWN} | {form for form in forms_of(secret) if form[0] + form[-1] == "xy"}:
+        text = f"<\\n %20 {form}>"
+        masked = mask_spans(text, sorted((*index.spans(text), *encoded_spans(text, index.spans))))
+        assert masked.count(MASK) == 1, form
+        assert masked.startswith("<\\n %20 ")
+        assert masked.endswith(">")
+        assert "y" not in masked
 
 
 @pytest.mark.parametrize("order", ["ab.", "a.b", "b.a", ".ab"])
@@ -201,6 +220,13 @@ def test_a_very_long_secret_is_masked_whole() -> None:
     texts, secret = SecretTexts(), "-".join(map(str, range(100_000)))
     texts.add(secret)
     assert texts.mask(f"<{secret}>") == f"<{MASK}>"
+
+
+def test_a_line_of_a_large_secret_is_masked_although_it_is_not_listed() -> None:
+    texts, lines = SecretTexts(), [f'{number * 7919} is "one" of the lines in a long list' for number in range(5000)]
+    texts.add("\n".join(lines))
+    assert len(texts) == 1
+    assert texts.mask(f"<{lines[17]}> {json.dumps(lines[4000])}") == f'<{MASK}> "{MASK}"'
 
 
 def test_an_unchanged_secret_does_not_excuse_one_that_a_filter_changes() -> None:

@@ -320,7 +320,7 @@ class TemplateEnvironment:
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
         self.on_clock_read = on_clock_read or (lambda: None)
-        self.state = RenderState(self.secrets)
+        self.state = RenderState()
         self.memo = Memo(self.secrets, self.state)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
         self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})

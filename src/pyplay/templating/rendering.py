@@ -44,8 +44,7 @@ class RenderState(threading.local):
         rendering: A token that is replaced whenever an outermost template is finished.
     """
 
-    def __init__(self, secrets: SecretTexts) -> None:
-        self._secrets = secrets
+    def __init__(self) -> None:
         self.stack: list[Frame] = []
         self.template = ""
         self.sink: list[Diagnostic] | None = None
@@ -65,7 +64,6 @@ class RenderState(threading.local):
             self.sink = notices
         if not self._depth:  # unlike `stack`, the depth also counts template files
             self._failures = 0
-            self._secrets.start_template()
         self._depth += 1
         if not self._identities_depth and may_write_yaml(content or template):
             self._identities_depth = self._depth

@@ -5,19 +5,17 @@ from a secret, as in `password | b64encode`, is a secret too. To track this, eve
 and `%` passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
 
 Output is searched for each secret in all its *forms*: quoted, JSON-escaped, base64 and so on. Most secrets are in an
-`ExactSecrets`, and those that would make it slow in a `SecretIndex`. Hosts can influence secrets and output, so the
-work is linear and bounded throughout.
+`ExactSecrets`, which holds their forms. Those that would make it slow are in a `SecretIndex`, and for them the output
+is decoded instead. Hosts can influence secrets and output, so the work is linear throughout.
 """
 
 from __future__ import annotations
 
 import datetime as dt
 import re
-import threading
-from itertools import islice
+from itertools import groupby, islice
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.errors import TemplateError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.text import Trusted
 from pyplay.startup.fork_safety import cached_property
@@ -26,12 +24,7 @@ from pyplay.templating.secrecy import exact, forms, index, short
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-MAX_DERIVED_PER_TEMPLATE = 20_000
-"""How many values or lines one template may derive from secrets.
-
-Without a limit, a host that knows a secret could stall the run.
-"""
-_CHARS_PER_LINE = 1000  # for the limit above, this many characters count as one more line
+_LARGE = 1 << 17  # characters; the lines of a larger secret are indexed on demand, and all that is made of it is secret
 _MAX_SEARCHED_CHARS = 1 << 28  # characters to scan when checking one result against its arguments
 _MAX_SHORT_PLACES = 1000  # in one result, that hold a short secret
 _MAX_DEPTH = 20  # how deeply containers are searched
@@ -59,12 +52,6 @@ class DerivedWord(Derived, SecretWord):
     __slots__ = ()
 
 
-class _DerivedCount(threading.local):
-    """The number of values that the current template of a thread has derived from secrets."""
-
-    total = 0
-
-
 class SecretTexts:
     """The texts that must not be shown: decrypted vault values and values derived from them, in order of use.
 
@@ -78,7 +65,6 @@ class SecretTexts:
         # all secrets in order; a derived one is appended again if it turns out to be an original
         self._history: list[str] = []
         self._originals: SecretTexts | None = None  # the texts that were not derived; made on first use
-        self._derived_count = _DerivedCount()
         self._has_pairs = self._has_derived = False
         self._short_values: dict[str, set[str]] = {}  # name -> its short secrets, in lower case
 
@@ -97,8 +83,12 @@ class SecretTexts:
             self._remember(text)
             return
         is_word, derived = isinstance(text, SecretWord), derived or isinstance(text, Derived)
+        if self._is_known(text.strip(), derived=derived):
+            return
         kind = (DerivedWord if is_word else Derived) if derived else (SecretWord if is_word else str)
-        for part in (text,) if is_word else (text, *forms.lines_of(text)):
+        if is_large := len(text) > _LARGE:
+            self._index.add_lazily(map(str.strip, forms.lines_of(text)))
+        for part in (text,) if is_word or is_large else dict.fromkeys((text, *forms.lines_of(text))):
             stripped = str.__str__(part).strip()
             if len(stripped) < forms.MIN_LENGTH:
                 continue
@@ -107,9 +97,12 @@ class SecretTexts:
                 self._index.add(stripped, is_word=is_word)
             self._remember(secret)
 
+    def _is_known(self, secret: str, *, derived: bool) -> bool:
+        return secret in self._texts and (derived or not self._texts[secret])
+
     def _remember(self, secret: str) -> None:
         derived = isinstance(secret, Derived)
-        if secret in self._texts and (derived or not self._texts[secret]):
+        if self._is_known(secret, derived=derived):
             return
         self._texts[secret] = derived
         self._has_derived |= derived
@@ -179,7 +172,7 @@ class SecretTexts:
         """If any of the `arguments` of a call contains a secret, add the new strings in its `result` as secrets.
 
         A string is not added if the original secrets are still recognizable in it, since masking those is enough.
-        Raises TemplateError if the current template derives too many values.
+        Nor is a line that the arguments had in clear.
         """
         if not self._texts:
             return
@@ -193,33 +186,22 @@ class SecretTexts:
         joined = "\0".join(masked_arguments)
         new_texts = list(_texts_not_in(joined, _texts_of(result)))
         # Did the call transform a secret, so that it no longer appears literally in the result?
-        is_changed = any(isinstance(text, short.SecretPair) for text in argument_texts) or not self._secrets_in(
-            argument_texts
-        ) <= self._secrets_in(new_texts)
-        new_texts = [
-            text for text in new_texts if text not in self._texts and (is_changed or self._mask_literals(text) == text)
-        ]
-        self._count(sum(map(self._cost_of, new_texts)))
+        is_changed = any(map(self._is_opaque, argument_texts)) or not (
+            self._secrets_in(argument_texts) <= self._secrets_in(new_texts)
+        )
+        public_lines = {line for text in masked_arguments for line in text.splitlines() if MASK not in line}
         for text in new_texts:
-            self.add(text, derived=True)
+            if text not in self._texts and (is_changed or self._mask_literals(text) == text):
+                for passage in _passages_between(public_lines, text):
+                    self.add(passage, derived=True)
         if self.has_split_secret([result]):
-            self._count(len(result) // _CHARS_PER_LINE)
             self.add(str(result), derived=True)
         if joined == MASK:  # the only argument was a secret as a whole
             self._add_short_items(result)
 
-    def start_template(self) -> None:
-        """Start counting the derived values of the outermost template in this thread."""
-        self._derived_count.total = 0
-
-    def _count(self, values: int) -> None:
-        self._derived_count.total += values
-        if self._derived_count.total > MAX_DERIVED_PER_TEMPLATE:
-            message = (
-                f"this template derives more than {MAX_DERIVED_PER_TEMPLATE} values or lines from a secret, "
-                "too many to mask"
-            )
-            raise TemplateError.of("too-many-secrets", message, help="select the part that you need first")
+    def _is_opaque(self, text: str) -> bool:
+        """Whether `text` is a secret that is too short or too long to look for in what is made of it."""
+        return isinstance(text, short.SecretPair) or (len(text) > _LARGE and text.strip() in self._texts)
 
     def _secrets_in(self, texts: Iterable[str]) -> set[str]:
         """Return the secrets, or their indexed pieces, that occur literally in `texts`."""
@@ -231,7 +213,6 @@ class SecretTexts:
         """Add the short values nested in `value` as secrets. `value` was parsed from a secret, as by `from_json`."""
         if isinstance(value, dict) and depth:
             for name, item in cast("dict[Any, Any]", value).items():
-                self._count(short.is_short(item))
                 self.add_short(name, item)
                 self._add_short_items(item, depth - 1)
         elif isinstance(value, list) and depth:
@@ -248,11 +229,13 @@ class SecretTexts:
         """Return `text` with all literal occurrences of secrets masked."""
         if text in self._texts:
             return MASK
-        return index.mask_spans(text, sorted((*self._exact.literals.spans(text), *self._index.spans(text))))
+        spans = self._whole_span(text) or sorted((*self._exact.literals.spans(text), *self._index.spans(text)))
+        return index.mask_spans(text, spans)
 
     def occur_in(self, value: object) -> bool:
         """Whether any string or number in `value` contains a secret."""
-        return bool(self._secrets_in(_texts_of(value)))
+        texts = _texts_of(value)
+        return bool(self._secrets_in(texts) or self.spans("\0".join(texts)))
 
     def since(self, count: int) -> list[str]:
         """Return the secrets that were added since there were `count`."""
@@ -273,7 +256,7 @@ class SecretTexts:
             return text
         if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
-        if spans := self._spans(text):
+        if spans := self.spans(text):
             text = index.mask_spans(text, spans)
         if self._has_pairs:
             text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
@@ -282,24 +265,44 @@ class SecretTexts:
     def parts_of(self, text: str) -> list[str]:
         """Return the parts of `text` that `mask` would replace. A NUL separates texts that have been joined."""
         merged: list[list[int]] = []
-        for start, end in self._spans(text) if self._texts else ():
+        for start, end in self.spans(text):
             if merged and start < merged[-1][1]:
                 merged[-1][1] = max(end, merged[-1][1])
             else:
                 merged.append([start, end])
         return list(dict.fromkeys(part for start, end in merged for part in text[start:end].split("\0")))
 
-    def _spans(self, text: str) -> list[tuple[int, int]]:
-        """Return the start and the end of each form of a secret in `text`, in order."""
-        return sorted((*self._exact.spans(text), *self._index.spans(text)))
+    def spans(self, text: str) -> list[tuple[int, int]]:
+        """Return the start and the end of each form of a secret in `text`, in order. They may overlap."""
+        if not self._texts:
+            return []
+        if whole := self._whole_span(text):
+            return whole
+        spans = [*self._exact.spans(text)]
+        if self._index:
+            from pyplay.templating.secrecy.decoding import encoded_spans  # noqa: PLC0415  # few runs have so many
 
-    def _cost_of(self, text: str) -> int:
-        """Return how much `text` counts towards `MAX_DERIVED_PER_TEMPLATE`.
+            spans += (*self._index.spans(text), *encoded_spans(text, self._index.spans))
+        return sorted(spans)
 
-        Its first 4,000 characters cost extra, because encoded forms are generated for texts up to about that length.
-        """
-        new_lines = sum(line.strip() not in self._texts for line in forms.lines_of(text))
-        return new_lines + len(text) // _CHARS_PER_LINE + min(len(text), 4000) // 100
+    def _whole_span(self, text: str) -> list[tuple[int, int]]:
+        """Return the one span of a `text` that is a secret as a whole, which saves the search. Otherwise none."""
+        secret = text.strip()
+        if secret not in self._texts:
+            return []
+        start = text.index(secret[0])
+        return [(start, start + len(secret))]
+
+
+def _passages_between(public_lines: set[str], text: str) -> list[str]:
+    """Return the parts of `text` that remain without `public_lines`. A very short line does not divide it."""
+
+    def is_public(line: str) -> bool:
+        return len(line.strip()) >= forms.MIN_LENGTH and line.rstrip("\r\n") in public_lines
+
+    if not public_lines or "\n" not in text:
+        return [text]
+    return ["".join(lines) for public, lines in groupby(text.splitlines(keepends=True), is_public) if not public]
 
 
 def join_fragments(value: Any, depth: int = 2) -> str:

@@ -9,15 +9,17 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.templating.secrecy.forms import MIN_LENGTH, forms_of
+from pyplay.startup.fork_safety import ForkSafeLock
+from pyplay.templating.secrecy.forms import MIN_LENGTH
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
 _PIECE_LENGTH = 32  # characters; longer secrets are found piece by piece
-_LONG_SECRET_LENGTH = 4096  # characters; longer secrets have larger pieces, and no encoded forms
+_LONG_SECRET_LENGTH = 4096  # characters; longer secrets have larger pieces
 _LARGE_PIECE_LENGTH = 256
 _FEW_PREFIXES = 100  # up to this many are faster to find one by one than by a look at each position
+_LOCK = ForkSafeLock()
 
 
 class SecretIndex:
@@ -26,24 +28,39 @@ class SecretIndex:
     def __init__(self) -> None:
         self._pieces: dict[str, bool] = {}  # piece -> whether it must be a whole word
         self._sizes: dict[str, tuple[int, ...]] = {}  # first characters -> piece lengths, longest first
+        self._waiting: dict[str, list[str]] = {}  # first characters -> secrets that are not cut into pieces yet
+
+    def add_lazily(self, texts: Iterable[str]) -> None:
+        """Add many secrets. Each is indexed only when its first characters turn up in a text that is searched."""
+        with _LOCK:
+            for text in texts:
+                if len(text) >= MIN_LENGTH:
+                    self._waiting.setdefault(text[:MIN_LENGTH], []).append(text)
+
+    def _index_waiting(self, text: str) -> None:
+        for prefix in {text[start : start + MIN_LENGTH] for start in starts_of(self._waiting, text)}:
+            with _LOCK:
+                for secret in self._waiting.get(prefix, ()):
+                    self.add(secret, is_word=False)
+                self._waiting.pop(prefix, None)
 
     def add(self, text: str, *, is_word: bool) -> None:
         """Add the secret `text`. If `is_word` is true, it matches only as a whole word."""
-        is_long = len(text) > _LONG_SECRET_LENGTH
-        for form in (text,) if is_word or is_long else forms_of(text):
-            size = min(len(form), _LARGE_PIECE_LENGTH if is_long else _PIECE_LENGTH)
-            for start in (*range(0, len(form) - size, size), len(form) - size):
-                piece = form[start : start + size]
-                self._pieces[piece] = is_word and size == len(form) and self._pieces.get(piece, True)
-                sizes = self._sizes.get(piece[:MIN_LENGTH], ())
-                if size not in sizes:
-                    self._sizes[piece[:MIN_LENGTH]] = tuple(sorted((*sizes, size), reverse=True))
+        size = min(len(text), _LARGE_PIECE_LENGTH if len(text) > _LONG_SECRET_LENGTH else _PIECE_LENGTH)
+        for start in (*range(0, len(text) - size, size), len(text) - size):
+            piece = text[start : start + size]
+            self._pieces[piece] = is_word and size == len(text) and self._pieces.get(piece, True)
+            sizes = self._sizes.get(piece[:MIN_LENGTH], ())
+            if size not in sizes:
+                self._sizes[piece[:MIN_LENGTH]] = tuple(sorted((*sizes, size), reverse=True))
 
     def __len__(self) -> int:
-        return len(self._pieces)
+        return len(self._pieces) + len(self._waiting)
 
     def spans(self, text: str) -> Iterator[tuple[int, int]]:
         """Yield the start and end of each piece in `text`, in any order."""
+        if self._waiting:
+            self._index_waiting(text)
         sizes, pieces = self._sizes, self._pieces
         for start in starts_of(sizes, text):
             for size in sizes.get(text[start : start + MIN_LENGTH], ()):
