@@ -292,7 +292,7 @@ class Project:
         context, sources = self.context, self._inventory_sources(paths)
         if not sources:
             raise PlaysetError.of(
-                "playset-inventory", "no inventory was specified", help="specify one with -i or in ansible.cfg"
+                "no-inventory", "no inventory was specified", help="specify one with -i or in ansible.cfg"
             )
         for source in sources if paths else ():
             if not Path(source).exists():

@@ -37,6 +37,8 @@ if TYPE_CHECKING:
     from pyplay.playset.project import Project
 
 _NOT_REFRESHED = unknown_changes_document("--no-refresh was given")
+_OPTION_NOT_GIVEN = frozenset({"no-inventory", "no-vault-password"})
+"""The errors that say that `status` was not given a source. It then shows the ledger, as with `--no-refresh`."""
 _COMPARE_SECONDS = 60  # how often `status --watch` reads the sources of a playset while nothing else changes
 
 
@@ -116,34 +118,34 @@ def status(project: Project, *, watch: bool, no_refresh: bool) -> int:
     """
     check_workspace(project.ledger)
     last_documents, compared_at, inputs = None, 0.0, None
-    changes: dict[str, Record] = {}
+    changes: dict[str, Record] = dict.fromkeys(project.stores, _NOT_REFRESHED)
+    is_unreadable = False
     while True:
         # A controller that takes in a change moves the desired revisions, which outdates the comparison.
         desired = [[member.desired for member in store.read().members.values()] for store in project.stores.values()]
         now = desired, project.path.exists() and project.path.stat().st_mtime
-        if now != inputs or time.monotonic() > compared_at + _COMPARE_SECONDS:
-            changes = {
-                name: _NOT_REFRESHED if no_refresh else _changes(project, name, reread=inputs is not None)
-                for name in project.stores
-            }
+        if not no_refresh and (now != inputs or time.monotonic() > compared_at + _COMPARE_SECONDS):
+            for name in project.stores:
+                try:
+                    changes[name] = _changes(project, name, reread=inputs is not None)
+                except AuthorError as error:
+                    changes[name] = unknown_changes_document(summary(error).removeprefix(f"{name}: "))
+                    is_unreadable |= error.diagnostics[0].code not in _OPTION_NOT_GIVEN
             compared_at, inputs = time.monotonic(), now
         documents = [_status(project, playset) | changes[playset.name] for playset in project.playsets]
         if documents != last_documents:
             _show_status(project, last_documents := documents, watch=watch)
         if not watch:
-            return int(not no_refresh and any(change.get("sync_error") for change in changes.values()))
+            return int(is_unreadable)
         time.sleep(1)
 
 
 def _changes(project: Project, name: str, *, reread: bool) -> Record:
-    """Return how the playset `name` differs from its file, repositories and inventory, or why that is unknown."""
-    try:
-        if reread:
-            project.reread()
-        playset = next(playset for playset in project.playsets if playset.name == name)
-        return changes_document(project.reconcile(playset), project.stores[name].read())
-    except AuthorError as error:
-        return unknown_changes_document(summary(error).removeprefix(f"{name}: "))
+    """Return how the playset `name` differs from its file, repositories and inventory. Raises AuthorError."""
+    if reread:
+        project.reread()
+    playset = next(playset for playset in project.playsets if playset.name == name)
+    return changes_document(project.reconcile(playset), project.stores[name].read())
 
 
 def history(project: Project) -> int:
