@@ -17,7 +17,6 @@ from jinja2.utils import missing
 
 from pyplay.source.reads import check_user_written
 from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.scope import MISSING, unwrapped
 
 if TYPE_CHECKING:
@@ -40,18 +39,28 @@ class NameView(Mapping[str, Any]):
 
 
 class VarsView(NameView):
-    """The `vars` mapping: all variables of a templar, rendered on access."""
+    """The `vars` mapping: all variables of a templar, rendered on access.
 
-    def __init__(self, templar: Renderer, local: Mapping[str, Any] | None = None) -> None:
+    If `rendered` is given, it keeps the values, so that each variable is rendered only once.
+    """
+
+    def __init__(
+        self, templar: Renderer, local: Mapping[str, Any] | None = None, rendered: dict[str, Any] | None = None
+    ) -> None:
         self.templar = templar
         self.local = local or {}
+        self.rendered = rendered
 
     def __getitem__(self, name: str) -> Any:
         if name in self.local:
             return self.local[name]
         if self.templar.scope.get(name) is MISSING:
             raise KeyError(name)
-        return self.templar.variable(name)
+        if self.rendered is None:
+            return self.templar.variable(name)
+        if name not in self.rendered:
+            self.rendered[name] = self.templar.variable(name)
+        return self.rendered[name]
 
     def __contains__(self, name: object) -> bool:
         return name in self.local or (isinstance(name, str) and self.templar.scope.get(name) is not MISSING)
@@ -91,7 +100,11 @@ def option_variable(variables: Any, name: str) -> Any:
 
 
 class ScopeContext(Context):
-    """The variables that one template sees. Its own variables win over the templar's, which win over the globals."""
+    """The variables that one template sees. Its own variables win over the templar's, which win over the globals.
+
+    Jinja asks for a name again in each loop, macro and included file. All contexts of one rendering therefore share
+    `rendered`, so that a variable has one value throughout, and keeps what the template does to it.
+    """
 
     def __init__(  # noqa: PLR0917  # Jinja's signature
         self,
@@ -108,7 +121,7 @@ class ScopeContext(Context):
         self.globals_keys: set[str] = set(globals or ())
         self.blocks = {key: [block] for key, block in blocks.items()} if blocks else {}
         self.templar = templar
-        self._containers: dict[str, Any] = {}
+        self.rendered: dict[str, Any] = {}
 
     @cached_property
     def eval_ctx(self) -> EvalContext:
@@ -123,12 +136,9 @@ class ScopeContext(Context):
             return self.parent[key]
         if self.templar is None:
             return globals_of(self.environment).get(key, missing)
-        if key in self._containers:  # Jinja asks again in each turn of a loop, and must get the same object
-            return self._containers[key]
-        value = self.templar.variable(key)
-        if issubclass(value.__class__, (LazyMap, LazyList)):
-            self._containers[key] = value
-        return value
+        if key not in self.rendered:
+            self.rendered[key] = self.templar.variable(key)
+        return self.rendered[key]
 
     def resolve_or_undefined(self, key: str) -> Any:
         """Return the value of `key`, or an `Undefined` with that name."""
@@ -139,7 +149,7 @@ class ScopeContext(Context):
         """Return a mapping of all variables. The templar's variables are looked up only when they are read."""
         if self.templar is None:
             return {**self.parent, **self.vars}
-        return VarsView(self.templar, {**self.parent, **self.vars})
+        return VarsView(self.templar, {**self.parent, **self.vars}, self.rendered)
 
     def derived(self, locals: dict[str, Any] | None = None) -> ScopeContext:  # noqa: A002  # Jinja's name
         """Return an independent context in the same template."""
@@ -158,7 +168,10 @@ def derive(
     local_variables.update(
         (key, value) for key, value in cast("dict[str, Any]", local or {}).items() if value is not missing
     )
-    return ScopeContext(environment, local_variables, name, blocks, None, templar)
+    context = ScopeContext(environment, local_variables, name, blocks, None, templar)
+    if isinstance(variables, VarsView) and variables.rendered is not None:
+        context.rendered = variables.rendered
+    return context
 
 
 def globals_of(environment: Any) -> dict[str, Any]:

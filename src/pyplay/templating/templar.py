@@ -298,7 +298,7 @@ class Templar:
         if name[:8] == _FACT_PREFIX or name in _DEPRECATED_NAMES:
             self._warn_if_deprecated(name, raw)
         if raw is MISSING:
-            return VarsView(self) if name == "vars" else self.environment.function(name)
+            return VarsView(self, rendered={}) if name == "vars" else self.environment.function(name)
         kind = raw.__class__
         value = raw if kind in ATOMS else self._render_variable(name, raw)
         if name in _LOGIN_PASSWORDS and isinstance(value, str):
