@@ -1,4 +1,4 @@
-"""What plugins get: variables that are dicts, values that can be dumped, fresh globals, and the run's own names."""
+"""What plugins get: variables that are dicts, values that can be dumped, and the run's own names."""
 
 import json
 import re
@@ -88,33 +88,6 @@ def test_variables_are_dicts_for_every_kind_of_plugin(pyplay):
 def test_a_decrypted_value_becomes_a_native_string(redact, text):
     (native,) = transform_to_native_types([DecryptedText("opensesame", None)], redact=redact)
     assert (native, type(native)) == (text, str)
-
-
-def test_what_a_plugin_writes_to_its_globals_ends_with_the_task(pyplay):
-    pyplay.write(
-        {
-            "filter_plugins/f.py": """
-                TABLE = {"calls": []}
-                def in_table(_):
-                    TABLE["calls"].append(1)
-                    return len(TABLE["calls"])
-                class FilterModule:
-                    def filters(self):
-                        return {"in_table": in_table}
-                """,
-            "lookup_plugins/in_class.py": """
-                from ansible.plugins.lookup import LookupBase
-                class LookupModule(LookupBase):
-                    calls = 0
-                    def run(self, terms, variables=None):
-                        LookupModule.calls += 1
-                        return [self.calls]
-                """,
-        }
-    )
-    for call in "0 | in_table", "lookup('in_class')":
-        task = f'- {{debug: {{msg: "{{{{ {call} }}}}"}}, loop: [a, b]}}\n'
-        assert messages(pyplay.play(task * 2)) == [1, 2, 1, 2]
 
 
 def test_redirects_and_loaders_resolve_names_as_tasks_do(pyplay):

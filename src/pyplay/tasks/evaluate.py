@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.source.blocking import BlockingLookup, SlowRendering, must_not_block, without_blocking
 from pyplay.source.prefixes import short_name
-from pyplay.templating.marks import is_lazy
+from pyplay.templating.marks import is_builtin_function, is_lazy
 from pyplay.templating.watch import RenderWatch
 
 if TYPE_CHECKING:
@@ -52,7 +52,7 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
         if run is None:
             lookup = self._lookups[name]
             run = self._guarded[name] = GuardedLookup(
-                lookup, self._before_call, quick=short_name(name) in QUICK_LOOKUPS
+                lookup, self._before_call, quick=short_name(name) in QUICK_LOOKUPS and is_builtin_function(lookup)
             )
         return run
 

@@ -13,6 +13,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.tasks.event_loops import provide_event_loops
 from pyplay.templating.watch import rendering_at, too_slow
 
 if TYPE_CHECKING:
@@ -70,6 +71,7 @@ class RenderThreads:
     """Runs functions in threads. A template in one of them fails after computing for `limit` seconds (0: never)."""
 
     def __init__(self, limit: float) -> None:
+        provide_event_loops()
         self._limit = limit
         self._waiting = ThreadPoolExecutor(WAITING_THREADS, thread_name_prefix="render")
         self._computing = ThreadPoolExecutor(COMPUTING_THREADS, thread_name_prefix="compute")

@@ -1,24 +1,43 @@
-"""Keep what a filter, test or lookup writes to its file's globals from reaching other tasks.
+"""Keep what a filter, test or lookup stores in its own file from reaching other tasks.
 
-ansible-core forks for each task, so such state ends with the task. Here, all tasks of a worker share one instance of a
-plugin's file until a call changes it. That instance then belongs to the calling task, and the next task runs the file
-again. State in the modules that the file imports is not noticed.
+ansible-core forks for each task, so such state ends with the task. Here, a call borrows an *instance*: one execution of
+the plugin's file. Other tasks get that instance only if it is known to be unchanged. Otherwise it stays with the
+calling task, and the file runs again. It does not run for every task, because what it does to libraries would add up:
+log handlers, `sys.path`. State in the modules that the file imports is not noticed.
 """
 
 from __future__ import annotations
 
 import functools
-from types import FunctionType
+import gc
+import re
+from enum import Enum
+from pathlib import PurePath
+from types import BuiltinFunctionType, CellType, FunctionType, GetSetDescriptorType, MethodType, ModuleType, NoneType
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.plugins.api.variables import for_plugin
 from pyplay.templating.marks import TASK_STATE, is_builtin_function
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from types import ModuleType
+    from collections.abc import Callable, Iterable, Mapping
 
-_DEPTH = 4  # how deep a change in nested containers is noticed
+_CONSTANTS = (NoneType, str, bytes, int, float, range, Enum, PurePath, re.Pattern, GetSetDescriptorType, ModuleType)
+_HOLDERS = (
+    tuple,
+    frozenset,
+    object,
+    staticmethod,
+    classmethod,
+    property,
+    functools.partial,
+    MethodType,
+    BuiltinFunctionType,
+)
+"""Objects of these types change only with those that they refer to."""
+_SHARED_PACKAGES = frozenset({"__future__", "_abc", "datetime", "logging", "pyplay", "typing"})
+"""Objects of these packages' classes never change, or are the same in every instance, as a logger or `Display` is."""
+_LOADS_PER_COLLECTION = 100
 
 
 class Instance:
@@ -26,52 +45,90 @@ class Instance:
 
     def __init__(self, module: ModuleType, functions: Mapping[str, Any], *objects: object) -> None:
         self.functions = functions
-        own = [value for value in vars(module).values() if _is_defined_in(module, value)]
-        self._state: list[Any] = [getattr(owner, "__dict__", {}) for owner in (module, *own, *objects)]
-        self._at_first = [{name: _copy(name, value, _DEPTH) for name, value in names.items()} for names in self._state]
+        self._name = module.__name__
+        self._state: list[Any] = []
+        self._at_first: list[Any] = []
+        self._is_comparable = True
+        pending: list[Any] = [vars(module), *functions.values(), *objects]
+        seen = {id(vars(module).get("__builtins__"))}
+        while pending and self._is_comparable:
+            if id(value := pending.pop()) not in seen:
+                seen.add(id(value))
+                pending += self._watch(value)
 
-    def has_changed(self) -> bool:
-        """Whether the globals, or the attributes of the file's classes and functions, have changed."""
+    def is_unchanged(self) -> bool:
+        """Whether all that the file has created is as it was. That is unknown for a cache or a connection."""
         try:
-            return self._state != self._at_first
+            return self._is_comparable and self._state == self._at_first
         except Exception:  # noqa: BLE001  # a new value may be of any class
-            return True
+            return False
 
+    def _watch(self, value: Any) -> Iterable[Any]:
+        """Note the present state of `value`, and return the objects that it holds."""
+        kind = cast("type", type(value))
+        if issubclass(kind, _CONSTANTS):
+            return ()
+        if issubclass(kind, type):
+            return self._note(vars(value), dict(vars(value))).values() if value.__module__ == self._name else ()
+        if kind is FunctionType:
+            if value.__module__ != self._name and "<locals>" not in value.__qualname__:
+                return ()
+            return vars(value), value.__defaults__, value.__kwdefaults__, value.__closure__
+        if kind is dict:
+            return self._note(value, dict(value)).values()
+        if kind in (list, set):
+            return self._note(value, kind(value))
+        if kind is CellType:
+            held = gc.get_referents(value)
+            self._note(value, CellType(*held))
+            return held
+        if kind in _HOLDERS:
+            return gc.get_referents(value)
+        if kind.__module__ == self._name and kind.__base__ is object and hasattr(value, "__dict__"):
+            return vars(value), kind
+        if kind.__module__.partition(".")[0] not in _SHARED_PACKAGES:
+            self._is_comparable = False
+        return ()
 
-def _is_defined_in(module: ModuleType, value: object) -> bool:
-    return issubclass(type(value), (type, FunctionType)) and value.__module__ == module.__name__
-
-
-def _copy(name: object, value: Any, depth: int) -> Any:
-    """Return a value that equals `value` until its containers change."""
-    kind = type(cast("object", value))
-    if not depth or name == "__builtins__":
-        return value
-    if issubclass(kind, dict):
-        return {key: _copy(key, member, depth - 1) for key, member in value.items()}
-    if issubclass(kind, list):
-        return [_copy(None, member, depth - 1) for member in value]
-    return set(value) if issubclass(kind, set) else value
+    def _note(self, container: Any, copy: Any) -> Any:
+        self._state.append(container)
+        self._at_first.append(copy)
+        return copy
 
 
 class Instances:
     """The instances of one plugin file. `load` runs the file; its errors propagate from here and from any call."""
 
     def __init__(self, load: Callable[[], Instance]) -> None:
+        _allow_sqlite_in_any_thread()
         self._load, self.first = load, load()
-        self._shared: Instance | None = self.first
+        self._idle = [self.first] if self.first.is_unchanged() else []
+        self._loads = 0
+        self._outside_tasks: dict[Any, Any] = {}
 
     def call(self, name: str, /, *args: Any, **kwargs: Any) -> Any:
         """Call the function `name` of the current task's instance."""
         owned = TASK_STATE.get()
-        if owned is not None and self in owned:
-            return owned[self].functions[name](*args, **kwargs)
-        instance = self._shared = self._shared or self._load()
+        if owned is None:
+            owned = self._outside_tasks
+        if (instance := owned.get(self)) is not None:
+            return instance.functions[name](*args, **kwargs)
+        instance = owned[self] = self._borrow()
         try:
             return instance.functions[name](*args, **kwargs)
         finally:
-            if owned is not None and instance.has_changed():
-                owned[self], self._shared = instance, None
+            if instance.is_unchanged():
+                owned.pop(self, None)
+                self._idle.append(instance)
+
+    def _borrow(self) -> Instance:
+        try:
+            return self._idle.pop()
+        except IndexError:
+            self._loads += 1
+        if not self._loads % _LOADS_PER_COLLECTION:
+            gc.collect()  # the instances of ended tasks may hold open files
+        return self._load()
 
     def functions(self) -> dict[str, Any]:
         """Return the file's filters or tests, in the form in which templates call them."""
@@ -86,3 +143,13 @@ class Instances:
             return self.call(name, *map(for_plugin, args), **for_plugin(kwargs))
 
         return call
+
+
+@functools.cache
+def _allow_sqlite_in_any_thread() -> None:
+    """Let a plugin keep a SQLite connection, although its next call may come from another thread."""
+    try:
+        import sqlite3  # noqa: PLC0415  # some builds of Python lack it
+    except ImportError:
+        return
+    sqlite3.connect = functools.partial(sqlite3.connect, check_same_thread=False)
