@@ -179,6 +179,7 @@ def run(module):
         line = ppa_line(module)
     if normalize_line(line) is None:
         module.fail("%r is not a package source: expected deb [options] URL suite components" % args["repo"])
+    module.lock(DIRECTORY)
     originals = read_source_files()
     lines_by_path = {path: original.text().splitlines() for path, original in originals.items()}
     changes = compute_changes(lines_by_path, line, file_name(line, args["filename"]), args["state"])

@@ -208,6 +208,7 @@ def run(module):
     path, entry = locate_file(module)
     requested = requested_keys(module)
     target = os.path.realpath(path) if args["follow"] else path
+    module.lock(path)
     creates = args["state"] == "present" and requested and not module.check_mode
     if creates and not os.path.isdir(os.path.dirname(path)):
         prepare_directory(module, path, entry)

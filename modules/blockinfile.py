@@ -166,6 +166,7 @@ def run(module):
         module.warn(
             "the opening and closing markers are the same: without {mark}, the block is added again on every run"
         )
+    module.lock(path)
     try:
         original = files.Original(path)
     except IsADirectoryError:

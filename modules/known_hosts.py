@@ -136,6 +136,7 @@ def run(module):
     """Bring the key into the wanted state."""
     args = module.args
     path = args["path"]
+    module.lock(path)
     try:
         original = files.Original(path)
     except OSError as error:

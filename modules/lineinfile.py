@@ -218,6 +218,7 @@ def read_lines(module, path, encoding):
 
     Bytes that are invalid in `encoding` are preserved as surrogates.
     """
+    module.lock(path)
     try:
         original = files.Original(path)
     except OSError as error:

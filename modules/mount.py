@@ -229,6 +229,7 @@ class MountTask:
     def write_fstab(self, present):
         """Set the fstab line, or remove it if `present` is false. Return whether that changes the file."""
         args, path = self.args, self.fstab
+        self.module.lock(path)
         original = files.Original(path)
         before = original.text()
         wanted = wanted_fields(args)

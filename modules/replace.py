@@ -71,6 +71,7 @@ def run(module):
     """Edit the file."""
     args = module.args
     path = args["path"]
+    module.lock(path)
     try:
         original = files.Original(path)
     except IsADirectoryError:

@@ -132,6 +132,7 @@ def run(module):
     value = None if args["state"] == "absent" else normalize_value(args["value"])
     if value == "":
         module.fail("value is empty")
+    module.lock(path)
     try:
         original = files.Original(path)
     except OSError as error:

@@ -148,6 +148,7 @@ def read(path, module):
     The parser is empty if the file is missing.
     """
     parser = configparser.RawConfigParser()
+    module.lock(path)
     try:
         original = files.Original(path)
         parser.read_string(original.text(), path)

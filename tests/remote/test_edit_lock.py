@@ -1,48 +1,66 @@
-"""Recorded edits in one directory run one at a time, and no other user can hold them up."""
-
-from __future__ import annotations
+"""Edits of one file run one at a time, and no other user can hold them up."""
 
 import fcntl
+import json
 import os
-import time
-from concurrent.futures import ThreadPoolExecutor
+import re
 from pathlib import Path
-from typing import Any
 
-from profiled import calls_of
+import pytest
 
-from pyplay.remote.module_utils.resources import edit_lock
+from pyplay.remote.module_utils import edit_lock
 
-EditLock: Any = edit_lock.EditLock
+APPEND = """
+    import time
+    from ansible.module_utils.basic import AnsibleModule
+    module = AnsibleModule({"path": {}, "line": {}}, add_file_common_args=True)
+    before = open(module.params["path"]).read()
+    time.sleep(0.01)
+    with open(module.params["path"], "w") as file:
+        file.write(before + module.params["line"] + "\\n")
+    module.exit_json(changed=True)
+"""
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GK{{ inventory_hostname[-2:] }}"
+EDITS = {
+    "lineinfile": {"path": "FILE", "line": "HOST"},
+    "blockinfile": {"path": "FILE", "block": "x", "marker": "# {mark} HOST"},
+    "replace": {"path": "FILE", "regexp": r"\Z", "replace": r"HOST\n"},
+    "known_hosts": {"path": "FILE", "name": "HOST", "key": f"HOST {KEY}"},
+    "authorized_key": {"path": "FILE", "user": "{{ lookup('pipe', 'id -un') }}", "key": f"{KEY} HOST", "manage_dir": False},
+    "cron": {"cron_file": "FILE", "user": "root", "name": "HOST", "job": "true"},
+    "sysctl": {"sysctl_file": "FILE", "name": "HOST", "value": "1", "reload": False},
+    "mount": {"fstab": "FILE", "path": "/HOST", "src": "none", "fstype": "tmpfs", "state": "present"},
+    "append": {"path": "FILE", "line": "HOST"},
+}  # fmt: skip
 
 
-def test_concurrent_edits_lose_nothing(tmp_path: Path) -> None:
-    (count := tmp_path / "count").write_text("0")
+@pytest.mark.long
+@pytest.mark.parametrize("command", [(), ("apply", "--auto-approve")], ids=["run", "apply"])
+def test_hosts_that_delegate_to_one_file_lose_no_edit(pyplay, command):
+    edits = {name: EDITS[name] for name in ("lineinfile", "cron")} if command else EDITS
+    tasks = [
+        json.dumps({name: options, "delegate_to": "localhost"}).replace("FILE", f"{pyplay.root}/{name}")
+        for name, options in edits.items()
+    ]
+    play = f"[{{hosts: all, gather_facts: false, tasks: [{', '.join(tasks)}]}}]"
+    pyplay.write({"site.yml": play.replace("HOST", "{{ inventory_hostname }}"), "hosts": "node[01:20]"})
+    pyplay.write({"library/append.py": APPEND} | dict.fromkeys(edits, ""))
+    done = pyplay(*command, "site.yml", "-i", "hosts", "-f", "20")
+    assert done.code == 0, done.out + done.err
+    found = {name: len(set(re.findall(r"node\d\d", (pyplay.root / name).read_text()))) for name in edits}
+    assert found == dict.fromkeys(edits, 20)
 
-    def edit(_: int) -> None:
-        lock = EditLock(tmp_path)
-        before = int(count.read_text())
-        time.sleep(0.001)
-        count.write_text(str(before + 1))
-        lock.release()
 
-    with ThreadPoolExecutor(6) as threads:
-        list(threads.map(edit, range(30)))
-    assert count.read_text() == "30"
-
-
-def test_what_others_can_lock_delays_no_edit(tmp_path: Path) -> None:
-    first = EditLock(tmp_path)
-    path = Path(vars(first)["_path"])
-    first.release()
-    assert not path.exists()
-    held = [os.open(tmp_path, os.O_RDONLY), os.open(path, os.O_CREAT)]
-    os.fchmod(held[1], 0o666)
-    for descriptor in held:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
-    with calls_of(EditLock._open) as attempts:
-        EditLock(tmp_path).release()
-    assert len(attempts) == 1
-    path.unlink()
-    for descriptor in held:
-        os.close(descriptor)
+def test_a_lock_file_that_others_can_open_is_not_used(tmp_path):
+    edit_lock.hold(tmp_path)
+    ((path, _),) = edit_lock._held.values()
+    edit_lock.release_all()
+    assert not Path(path).exists()
+    with Path(path).open("w") as planted:
+        os.fchmod(planted.fileno(), 0o666)
+        fcntl.flock(planted, fcntl.LOCK_EX)
+        edit_lock.hold(tmp_path)
+        held = dict(edit_lock._held.values())
+        edit_lock.release_all()
+    Path(path).unlink()
+    assert path not in held

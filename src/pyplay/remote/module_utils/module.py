@@ -21,7 +21,17 @@ import _signal  # `signal` wraps `_signal` in enums. Using them would make a for
 import os
 import sys
 
-from pyplay.remote.module_utils import host_log, json_text, no_log, open_files, options, phrases, rules, scratch
+from pyplay.remote.module_utils import (
+    edit_lock,
+    host_log,
+    json_text,
+    no_log,
+    open_files,
+    options,
+    phrases,
+    rules,
+    scratch,
+)
 
 LACKS = "_lacks"
 """The result key that says what is missing on the host, if that made a module fail in check mode.
@@ -125,6 +135,11 @@ class Module:
         """Mask `text` wherever the result is shown."""
         if text:
             self.secrets.add(text)
+
+    def lock(self, path: str) -> None:
+        """Keep other calls from editing the file `path` until this one ends. Call it before reading the file."""
+        if not self.check_mode:
+            edit_lock.hold(path)
 
     def run_command(self, argv: object, **run_options: object) -> tuple:
         """Run a program and return (rc, stdout, stderr). `argv` is a list of arguments, or a shell command line.
@@ -283,6 +298,7 @@ def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
     try:
         return _run(run, module)
     finally:
+        edit_lock.release_all()
         scratch.end()
 
 

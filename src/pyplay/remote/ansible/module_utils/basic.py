@@ -19,7 +19,7 @@ import traceback
 import types
 from itertools import chain, repeat
 
-from pyplay.remote.module_utils import host_log, process, scratch
+from pyplay.remote.module_utils import edit_lock, host_log, process, scratch
 from pyplay.remote.module_utils.module import LACKS, read_arguments
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.open_files import limit_open_files
@@ -269,6 +269,10 @@ class AnsibleModule(FileAttributes):
         if not self.no_log:
             self._log_invocation()
         self._set_cwd()
+        path = self.params.get("path") or self.params.get("dest")
+        if add_file_common_args and isinstance(path, str) and not self.check_mode:
+            edit_lock.hold(path)
+            self._at_exit(edit_lock.release_all)
 
     # -- starting -----------------------------------------------------------------------------------------------
 

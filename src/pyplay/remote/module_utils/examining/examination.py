@@ -116,13 +116,10 @@ def examine(run, module):
     if "each" in module.terms:
         return {"_each": [_entries_if_unchanged(run, module, own) for own in module.terms["each"]], MACHINE: identify()}
     real = SurveyedRun(run, module)
-    try:
-        if "approved" in module.terms:
-            from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
+    if "approved" in module.terms:
+        from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
 
-            result = guard(real, lambda pins, diff=False: SurveyedRun(run, module, True, diff).result(pins))
-        else:
-            result = real.result()
-    finally:
-        real.survey.unlock()
+        result = guard(real, lambda pins, diff=False: SurveyedRun(run, module, True, diff).result(pins))
+    else:
+        result = real.result()
     return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result

@@ -13,7 +13,6 @@ Other kinds that live in a file, such as cron jobs and mounts, build on `PartSur
 import os
 
 from pyplay.remote.module_utils import files
-from pyplay.remote.module_utils.resources.edit_lock import EditLock
 from pyplay.remote.module_utils.resources.path import (
     ATTRIBUTES,
     PathSurvey,
@@ -99,27 +98,13 @@ class PartSurvey(PathSurvey):
 
     kind = "part"
     select = staticmethod(select_text)
-    _lock = None
-
-    def lock(self, directory):
-        """Wait for other calls that are editing a file in `directory`, and keep them out until `unlock`.
-
-        Without this, several hosts that delegate to the same machine could overwrite each other's edits.
-        """
-        if not self.module.check_mode and self._lock is None:
-            self._lock = EditLock(directory)
-
-    def unlock(self):
-        """Release the lock on the directory."""
-        if self._lock is not None:
-            self._lock.release()
 
     def part(self, real, selector, shown=None):
         """Return the target for a part of the file whose real path is `real`.
 
         If `shown` is given, the identity uses that path instead of the real one.
         """
-        self.lock(os.path.dirname(real))
+        self.module.lock(real)
         identity, wanted = identity_of(real, selector), {} if self.present else None
         reads = [real] + self.paths.links
         edit = []

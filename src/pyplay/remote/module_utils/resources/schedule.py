@@ -48,7 +48,7 @@ class Cron(part.PartSurvey):
         if self.present:
             line = '%s="%s"' % (args["name"], args["job"]) if args["env"] else self.code["entry_line"](args, None)
             wanted = part.content_of([line])
-        self.lock("/var/spool/cron")
+        self.module.lock(self.code["SPOOL"])
         identity = part.identity_of(user, selector)
         target = Target("cron", identity, lambda: observe(self.module, identity), wanted, writes=["/var/spool/cron/"])
         target.need("user", user, accounts.find_user(user) is not None)

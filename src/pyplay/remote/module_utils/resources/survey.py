@@ -78,9 +78,6 @@ class Survey:
     def pin(self, values):
         """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""
 
-    def unlock(self):
-        """Release the locks that `targets` took."""
-
     def unpin(self):
         """Remove any temporary files and environment variables that `pin` created."""
 
