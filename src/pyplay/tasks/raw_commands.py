@@ -39,6 +39,14 @@ _OUTER = (
     '{before}exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); s=$?; {after}'
     "printf %s%s:%s: {prefix} {marker} $s; printf %s%s:%s: {prefix} {marker} $s >&3; exit $s"
 )
+# The outer shell stays while the command runs, and `pkill -f NAME` must not find the user's line among its arguments.
+# So this starts the script `$0` in a new shell, and hands the arguments over in its environment.
+_WITH_HIDDEN_ARGUMENTS = (
+    "_name=PYPLAY_; _names=; _words=; "
+    'for _word do _name=${_name}A; export "$_name=$_word"; '
+    '_names="$_names $_name"; _words="$_words \\"\\$$_name\\""; done; '
+    'exec /bin/sh -c "set -- $_words; unset $_names; $0"'
+)
 # On a terminal, a lost connection hangs up the outer shell, and its exit hangs up the foreground group. So it outlives
 # the first, and before the second it lets another shell take the foreground and die there.
 _ON_TERMINAL = {"before": "trap : HUP; ", "after": 'ENV= /bin/sh -ic "kill -9 \\$\\$" >/dev/null; '}
@@ -84,7 +92,7 @@ class RawCommand:
             program = self.shell if "=" in self.shell else f"exec {self.shell}"
             argv = [DEFAULT_SHELL, "-c", f"{prepare}{program} -c {shlex.quote(self.line)}"]
         outer = _OUTER.format(prefix=END_PREFIX, marker=marker, **(_ON_TERMINAL if self.terminal else _ON_PIPES))
-        around = (DEFAULT_SHELL, "-c", outer, "sh")
+        around = (DEFAULT_SHELL, "-c", _WITH_HIDDEN_ARGUMENTS, outer)
         try:
             started = await start_program(
                 connection, become, argv, marker=marker, first=stdin, pty=self.terminal, around=around
