@@ -115,3 +115,29 @@ def test_a_runner_stays_while_its_login_is_the_same(lab) -> None:
     )
     lab("reset", "h1")
     assert done.code == 0, done.out
+
+
+@pytest.mark.parametrize("ssh_args", ["-o ControlMaster=no", "-o ForwardAgent=no", ""])
+def test_without_shared_connections_a_task_sees_what_a_new_login_would(lab, ssh_args) -> None:
+    lab("reset", "h1")
+    done = lab.play(
+        """
+- hosts: h1
+  gather_facts: false
+  tasks:
+    - {command: usermod -aG adm deploy, become: true, changed_when: false}
+    - {command: id -Gn, register: said, failed_when: "'adm' not in said.stdout"}
+    - {raw: echo SITE=north >>/etc/environment, become: true}
+    - raw: test "$SITE" = north
+    - {shell: "echo $SSH_CONNECTION", loop: [1, 2, 3], register: said}
+    - assert: {that: "said.results | map(attribute='stdout') | select | unique | length == 1"}
+""",
+        ANSIBLE_SSH_ARGS=ssh_args,
+    )
+    lab("reset", "h1")
+    assert done.code == 0, done.out
+
+
+def test_raw_finds_no_process_by_its_own_line(lab) -> None:
+    done = lab.pyplay("adhoc", "-i", lab.inventory(), "h1", "-m", "raw", "-a", "pgrep -af no-such-daemon")
+    assert ("rc=1" in done.out, "pgrep" in done.out) == (True, False), done.out

@@ -32,7 +32,7 @@ from pyplay.tasks.module_arguments import arguments_for_host, for_json, internal
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
-    from contextlib import AbstractContextManager
+    from contextlib import AbstractAsyncContextManager, AbstractContextManager
 
     from pyplay.actions.base import Action, ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
@@ -141,49 +141,51 @@ class TaskRemote:
             args = {**args, "_ansible_live": True}
         self._check_lost()
         gate = self._request.gate
-        gate.before_call(module, destination, args)
-        runner = await self._access.connections.runner(destination, self._request.owner)
-        await self._close_blocking_runners(module.name, args, destination)
-        internal = internal_arguments(module.name, self._request, self._context, destination, check_mode=check_mode)
-        module_args = arguments_for_host(module, args, internal, self._request, self._resolver.open_files)
-        interpreters = (
-            await self._context.evaluator.run(self._resolver.interpreters, module, destination.connection.kind)
-            if module.shebang_program
-            else None
-        )
-        background = self._request.background if main else None
-        job = background.job() if background is not None else None
-        if job is not None:
-            self._access.job_facts[job.jid] = fact_rule(self._request, self._access, name, module, args)
-            self._access.calls.note_job(self._request.owner, self._request.task.id)
-        call = runner.prepare(
-            module,
-            module_args,
-            blobs=blobs,
-            sink=sink,
-            on_line=live.take_message if live else None,
-            environment=self._resolver.environment,
-            interpreters=interpreters,
-            job=job,
-            terms=terms,
-            terminal=destination.start.use_tty and not destination.start.pipelining,
-            quota=self.quota,
-            changes=self._context.changes.get(self._request.target, 0),
-        )
-        await gate.hold()
-        self._access.before_call()
-        self._request.sent.append(call.status)
-        try:
-            with (
-                self._access.calls.tracking(self._request.owner, self._request.task.id, call.status),
-                self._reporting_activity(call.status),
-                live or nullcontext(),
-            ):
-                answer = await gate.call(runner, call)
-        except RunnerEnded as error:
-            raise await self._diagnose_ended_runner(error, destination) from error
-        call.status.result = None  # only an interrupt needs it, and the status outlives the call
-        result = await parse_answer(answer, self._secrets, self._context.evaluator)
+        async with self._login_for_call(destination) as effect:
+            gate.before_call(module, destination, args)
+            runner = await self._access.connections.runner(destination, self._request.owner)
+            await self._close_blocking_runners(module.name, args, destination)
+            internal = internal_arguments(module.name, self._request, self._context, destination, check_mode=check_mode)
+            module_args = arguments_for_host(module, args, internal, self._request, self._resolver.open_files)
+            interpreters = (
+                await self._context.evaluator.run(self._resolver.interpreters, module, destination.connection.kind)
+                if module.shebang_program
+                else None
+            )
+            background = self._request.background if main else None
+            job = background.job() if background is not None else None
+            if job is not None:
+                self._access.job_facts[job.jid] = fact_rule(self._request, self._access, name, module, args)
+                self._access.calls.note_job(self._request.owner, self._request.task.id)
+            call = runner.prepare(
+                module,
+                module_args,
+                blobs=blobs,
+                sink=sink,
+                on_line=live.take_message if live else None,
+                environment=self._resolver.environment,
+                interpreters=interpreters,
+                job=job,
+                terms=terms,
+                terminal=destination.start.use_tty and not destination.start.pipelining,
+                quota=self.quota,
+                changes=self._context.changes.get(self._request.target, 0),
+            )
+            await gate.hold()
+            self._access.before_call()
+            self._request.sent.append(call.status)
+            try:
+                with (
+                    self._access.calls.tracking(self._request.owner, self._request.task.id, call.status),
+                    self._reporting_activity(call.status),
+                    live or nullcontext(),
+                ):
+                    answer = await gate.call(runner, call)
+            except RunnerEnded as error:
+                raise await self._diagnose_ended_runner(error, destination) from error
+            call.status.result = None  # only an interrupt needs it, and the status outlives the call
+            result = await parse_answer(answer, self._secrets, self._context.evaluator)
+            effect.update(changed=result.get("changed") or result.get("failed"))
         if "ansible_facts" in result:
             check_facts(self._request, result, fact_rule(self._request, self._access, name, module, args))
         if "deprecations" in result:
@@ -193,6 +195,12 @@ class TaskRemote:
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result
+
+    def _login_for_call(self, destination: Destination) -> AbstractAsyncContextManager[Result]:
+        """Return the block in which a call uses its connection. See `FreshLogins.for_call`."""
+        if not destination.start.has_own_login:
+            return nullcontext({})
+        return self._access.fresh_logins.for_call(destination.connection, self._request.owner)
 
     def _live_output(self) -> LiveOutput | None:
         """Return what shows the output of a command while it runs, or None if it is not shown. Raises NotAhead."""
@@ -340,30 +348,31 @@ class TaskRemote:
         """
         destination = await self._resolver.resolve()
         self._check_lost()
-        connection = await self._access.connections.connection(destination.connection, self._request.owner)
-        await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
-        learn_url_logins(self._secrets, command)
-        self._access.before_call()
-        self._request.sent.append(CallStatus(CallState.SENT))
-        from pyplay.tasks.raw_commands import RawCommand, named_shell  # noqa: PLC0415
+        async with self._login_for_call(destination):
+            connection = await self._access.connections.connection(destination.connection, self._request.owner)
+            await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
+            learn_url_logins(self._secrets, command)
+            self._access.before_call()
+            self._request.sent.append(CallStatus(CallState.SENT))
+            from pyplay.tasks.raw_commands import RawCommand, named_shell  # noqa: PLC0415
 
-        live, shell = self._live_output(), executable or named_shell(destination)
-        environment = self._resolver.environment if with_environment else {}
-        if destination.connection.plugin is not None:
-            from pyplay.connection.shells import exports, with_arguments  # noqa: PLC0415
+            live, shell = self._live_output(), executable or named_shell(destination)
+            environment = self._resolver.environment if with_environment else {}
+            if destination.connection.plugin is not None:
+                from pyplay.connection.shells import exports, with_arguments  # noqa: PLC0415
 
-            argv = with_arguments(shell or DEFAULT_SHELL, "-c", exports(environment) + command)
-            done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
+                argv = with_arguments(shell or DEFAULT_SHELL, "-c", exports(environment) + command)
+                done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
+                return raw_result(*done, destination, self.quota)
+            raw = RawCommand(command, shell, environment, stdin, terminal and destination.start.use_tty)
+            started = await raw.start(connection, destination)
+            if isinstance(started, Completed):
+                return raw_result(*started, destination, self.quota)
+            with live or nullcontext():
+                done = await self._access.calls.command(
+                    self._request.owner, self._request.task.id, asyncio.ensure_future(started.finish(live, self.quota))
+                )
             return raw_result(*done, destination, self.quota)
-        raw = RawCommand(command, shell, environment, stdin, terminal and destination.start.use_tty)
-        started = await raw.start(connection, destination)
-        if isinstance(started, Completed):
-            return raw_result(*started, destination, self.quota)
-        with live or nullcontext():
-            done = await self._access.calls.command(
-                self._request.owner, self._request.task.id, asyncio.ensure_future(started.finish(live, self.quota))
-            )
-        return raw_result(*done, destination, self.quota)
 
     async def temporary_places(self) -> tuple[str, ...]:
         """Return `remote_tmp` as it is written, and then the `system_tmpdirs`."""

@@ -127,7 +127,8 @@ _KEYWORD_ROWS = (
     *_honoured("bytes and seconds", "RekeyLimit"),
     *_honoured("accepts patterns; a leading `-` removes names", "SendEnv"),
     *_honoured("the first value wins", "SetEnv"),
-    *_no_effect("connections stay open anyway; a refused login is retried with ssh if a master is open",
+    *_no_effect("connections stay open anyway, but unshared ones only until a new login would differ; "
+                "a refused login is retried with ssh if a master is open",
                 "ControlMaster", "ControlPath", "ControlPersist"),
     *_needs_ssh("the built-in client cannot create tunnels", "Tunnel", harmless="no"),
     *_no_effect("part of Tunnel", "TunnelDevice"),

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.search import ModuleSearch
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.hosts.connections import Connections, Transport
+    from pyplay.tasks.hosts.fresh_logins import FreshLogins
 
 
 class Sessions(Protocol):
@@ -80,6 +81,13 @@ class HostAccess:
         if self._connections is None:
             self._connections = self._create_connections()
         return self._connections
+
+    @cached_property
+    def fresh_logins(self) -> FreshLogins:
+        """The connections of tasks that expect a login of their own."""
+        from pyplay.tasks.hosts.fresh_logins import FreshLogins  # noqa: PLC0415  # imported on first use
+
+        return FreshLogins(self.connections)
 
     def _create_connections(self) -> Connections:
         from pyplay.connection.open import Connector  # noqa: PLC0415  # imported on first use

@@ -149,7 +149,7 @@ class OptionReader:
             interpreter=self.interpreter(connection.kind),
             candidates=self.candidates(),
             silent=self._configured_interpreter().endswith("_silent"),
-            start=read_start_options(self.sources, connection.kind),
+            start=read_start_options(self.sources, connection),
             is_device=self._is_device,
         )
 
