@@ -36,7 +36,8 @@ def provide_event_loops() -> None:
             if (state := TASK_STATE.get()) is None:
                 return super().get_event_loop()
             if state.get(Policy) is None:
-                lease = state[_Lease] = _Lease(idle)
+                lease = _Lease(idle)
+                state.setdefault(_Lease, []).append(lease)
                 state[Policy] = lease.loop
             return state[Policy]
 

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator, Mapping
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, Collections
@@ -173,6 +174,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         """Return the lookup of the file at `path`, which is loaded when it is first called."""
         stem = name.rpartition(".")[2]
 
+        @cache
         def load() -> Instances:
             from pyplay.plugins.api.ansible.plugins.lookup import as_lookup  # noqa: PLC0415  # only if there are plugins
             from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
@@ -184,11 +186,14 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
                 options[:] = options or [plugin_env.options("lookup", _plugin_name(name), module, path)]
                 return Instance(module, {stem: as_lookup(module, stem, name, options[0])})
 
-            with self._lock:
-                run = plugin_env.importer.compiled(path, name)
-                return Instances(instance)
+            run = plugin_env.importer.compiled(path, name)
+            return Instances(instance)
 
-        return LateLookup(stem, path, load)
+        def load_once() -> Instances:
+            with self._lock:
+                return load()
+
+        return LateLookup(stem, path, load_once)
 
 
 class LateLookup:

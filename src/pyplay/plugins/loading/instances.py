@@ -35,7 +35,7 @@ _HOLDERS = (
     BuiltinFunctionType,
 )
 """Objects of these types change only with those that they refer to."""
-_SHARED_PACKAGES = frozenset({"__future__", "_abc", "datetime", "logging", "pyplay", "typing"})
+_SHARED_PACKAGES = ("__future__.", "_abc.", "datetime.", "logging.", "pyplay.plugins.api.", "typing.")
 """Objects of these packages' classes never change, or are the same in every instance, as a logger or `Display` is."""
 _LOADS_PER_COLLECTION = 100
 
@@ -86,7 +86,7 @@ class Instance:
             return gc.get_referents(value)
         if kind.__module__ == self._name and kind.__base__ is object and hasattr(value, "__dict__"):
             return vars(value), kind
-        if kind.__module__.partition(".")[0] not in _SHARED_PACKAGES:
+        if not f"{kind.__module__}.".startswith(_SHARED_PACKAGES):
             self._is_comparable = False
         return ()
 
