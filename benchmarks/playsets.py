@@ -1,4 +1,7 @@
-"""CPU time of reconciling 2,000 applications of 10 hosts each: `python benchmarks/playsets.py`. No host is asked."""
+"""CPU time of reconciling four applications for each region, of 10 hosts each. No host is asked.
+
+python benchmarks/playsets.py [REGIONS]
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,8 @@ from pyplay.playset.rollout.schedule import schedule
 from pyplay.playset.rollout.state import Health, Phase
 from pyplay.run.request import Caller
 
-ENVIRONMENTS, REGIONS = ("dev", "test", "staging", "prod"), 500
+ENVIRONMENTS = ("dev", "test", "staging", "prod")
+REGIONS = int(sys.argv[1]) if sys.argv[1:] else 500
 PLAYSET = """
 playsets:
   - name: shop

@@ -1,6 +1,6 @@
 """Print the CPU time of a module called directly, and through an action plugin that is unforked, warm or forked.
 
-python -m benchmarks.plugins.action_cost
+python -m benchmarks.plugins.action_cost [MOST_TASKS]
 """
 
 from __future__ import annotations
@@ -24,7 +24,8 @@ class ActionModule(ActionBase):
 """
 MODULE = "from ansible.module_utils.basic import AnsibleModule\nAnsibleModule({}).exit_json()\n"
 CASES = (("ping", "{}", 1000), ("command", "{cmd: 'true'}", 150), ("own", "{}", 100))
-FORKED_TASKS, RUNS = 50, 3
+FORKED_TASKS = 50
+MOST_TASKS, RUNS = (int(sys.argv[1]), 1) if sys.argv[1:] else (1000, 3)
 ADOPT_ORPHANS = 36  # prctl(2): workers and Runners that outlive the command count, too
 
 
@@ -40,6 +41,7 @@ def seconds(root: Path, task: str, count: int) -> float:
 
 def milliseconds(root: Path, task: str, count: int) -> float:
     """Return the cost of one more task, from the fastest of several runs."""
+    count = min(count, MOST_TASKS)
     many, one = (min(seconds(root, task, number) for _ in range(RUNS)) for number in (count + 1, 1))
     return 1000 * (many - one) / count
 

@@ -1,0 +1,2 @@
+site_names: [shop, blog]
+site_port: 8080

@@ -1,0 +1,2 @@
+- name: Reload
+  command: "touch {{ work }}/log/reloaded"
