@@ -39,6 +39,7 @@ def bench(tmp_path) -> Bench:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--passed", type=Path, help="leave out the tests that this file lists, and add those that pass")
+    parser.addoption("--no-skips", action="store_true", help="fail a test that is skipped")
 
 
 @pytest.hookimpl(wrapper=True)
@@ -53,10 +54,14 @@ def pytest_collection():
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Carry out the markers and `--passed`. Of a file's parity cases, all but every eighth are slow."""
+    """Carry out the markers and `--passed`. Without `sample`, all but every eighth parity case of a file are slow."""
     counts: Counter[object] = Counter()
     for item in items:
-        if item.get_closest_marker("parity") and not any(map(item.get_closest_marker, ("slow", "sample"))):
+        if sample := item.get_closest_marker("sample"):
+            if sample.args and counts[item.parent, item.originalname] % sample.args[0]:
+                item.add_marker(pytest.mark.slow)
+            counts[item.parent, item.originalname] += 1
+        elif item.get_closest_marker("parity") and not item.get_closest_marker("slow"):
             if counts[item.path] % SAMPLE:
                 item.add_marker(pytest.mark.slow)
             counts[item.path] += 1
@@ -100,10 +105,11 @@ def pytest_configure() -> None:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_makereport():
-    """With PYPLAY_REQUIRE_ALL, fail a test that is skipped for want of something that `.ci/run` provides."""
+def pytest_runtest_makereport(item: pytest.Item):
+    """Carry out `--no-skips`. PYPLAY_REQUIRE_ALL does the same for a test that lacks what `.ci/setup` provides."""
     report = yield
-    is_skipped = report.skipped and not hasattr(report, "wasxfail")
-    if is_skipped and os.environ.get("PYPLAY_REQUIRE_ALL") and skips.is_provided(report.longrepr[2]):
-        report.outcome, report.longrepr = "failed", report.longrepr[2]
+    if report.skipped and not hasattr(report, "wasxfail"):
+        reason = report.longrepr[2]
+        if item.config.getoption("no_skips") or (os.environ.get("PYPLAY_REQUIRE_ALL") and skips.is_provided(reason)):
+            report.outcome, report.longrepr = "failed", reason
     return report

@@ -20,15 +20,14 @@ if TYPE_CHECKING:
 
 IN_LAB = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="no lab")]
 NEEDS_SSH = pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
-KINDS = [
+NOT_EMBEDDED = [  # embedded hosts have no terminals, and read all that their programs write
     "local",
-    "ssh",
-    pytest.param("openssh", marks=NEEDS_SSH),
     "docker",
     pytest.param("chroot", marks=pytest.mark.skipif(os.geteuid() != 0, reason="needs root")),
     pytest.param("lab", marks=IN_LAB),
     pytest.param("lab openssh", marks=IN_LAB),
 ]
+KINDS = [*NOT_EMBEDDED, "ssh", pytest.param("openssh", marks=NEEDS_SSH)]
 
 
 @pytest.fixture(params=KINDS)
@@ -163,10 +162,8 @@ def test_a_closed_process_reads_as_ended(over: Any) -> None:
     over(check)
 
 
-def test_a_terminal_is_raw_and_silent(over: Any, request: pytest.FixtureRequest) -> None:
-    if {"ssh", "openssh"} & set(request.node.callspec.params.values()):
-        pytest.skip("embedded hosts have no terminals")
-
+@pytest.mark.parametrize("over", NOT_EMBEDDED, indirect=True)
+def test_a_terminal_is_raw_and_silent(over: Any) -> None:
     async def check(connection: Connection) -> None:
         process = await connection.start(
             ["sh", "-c", "test -t 0 && test -t 1 && echo yes; head -c 5; exit 4"], pty=True
@@ -254,12 +251,8 @@ SLOWLY, AT_MOST = 24 << 20, 12 << 20
 
 @pytest.mark.long
 @pytest.mark.parametrize("stream", [1, 2])
-def test_a_program_writes_no_faster_than_it_is_read(
-    over: Any, tmp_path: Path, request: pytest.FixtureRequest, stream: int
-) -> None:
-    if {"ssh", "openssh"} & set(request.node.callspec.params.values()):
-        pytest.skip("embedded hosts read all that their programs write")
-
+@pytest.mark.parametrize("over", NOT_EMBEDDED, indirect=True)
+def test_a_program_writes_no_faster_than_it_is_read(over: Any, tmp_path: Path, stream: int) -> None:
     async def check(connection: Connection) -> None:
         progress = f"/tmp/{tmp_path.name}-{os.getpid()}-{stream}"
         process = await connection.start(["python3", "-c", WRITER, str(stream), progress])

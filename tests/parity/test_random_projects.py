@@ -14,6 +14,7 @@ from random_projects.documented import COURSE, DISPLAY, ONE_LINE, documented
 from random_projects.generate import Project, project
 from random_projects.runs import Pair
 from random_projects.shrink import shrink
+from seeds import seeds
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -32,8 +33,9 @@ def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
 
 @pytest.mark.parity
 @needs_oracle
-def test_random_projects_agree_or_differ_as_documented(pair: Pair) -> None:
-    for seed in range(1, 41):
+@pytest.mark.parametrize("batch", seeds(range(4), fresh=4))
+def test_random_projects_agree_or_differ_as_documented(pair: Pair, batch: int) -> None:
+    for seed in range(10 * batch + 1, 10 * batch + 11):
         made = project(seed)
         if made.ordered and "union" not in str(made.files):  # others may differ between two runs of ansible-core
             difference = pair.difference(made)

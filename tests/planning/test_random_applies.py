@@ -1,27 +1,50 @@
 """A random project that runs without a failure can be planned, and its apply ends as the run does."""
 
-from __future__ import annotations
-
 import re
 import shutil
-from typing import Any
 
 import pytest
+from random_projects.file_tasks import file_project
 from random_projects.generate import project
+from seeds import seeds
 
 RECAP = re.compile(r"^\S+ +: ok=.*", re.MULTILINE)
+FAILED_TASK = re.compile(r"^TASK \[([\d.]+)\].*\nfatal:", re.MULTILINE)
+APPLY = ("apply", "--auto-approve")
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 121))
-def test_an_apply_ends_as_a_run(pyplay: Any, seed: int) -> None:
-    made = project(seed)
-    words = ["-i", "hosts.yml", *(word for word in made.arguments if word != "--check"), "site.yml"]
-    pyplay.write(made.texts())
-    ran = pyplay(*words)
-    if ran.code or not made.ordered:
-        pytest.skip("the run fails, or its order is not fixed")
+def content(path):
+    if path.is_symlink():
+        return path.readlink()
+    return path.read_bytes() if path.is_file() else None
+
+
+def outcome(pyplay, made, *command):
+    """Run a fresh copy of a project. Return its exit code, recap and the files that it leaves, and its output."""
     shutil.rmtree(pyplay.root)
     pyplay.write(made.texts())
-    applied = pyplay("apply", "--auto-approve", *words)
-    assert (applied.code, RECAP.findall(applied.out)) == (0, RECAP.findall(ran.out)), applied.out + applied.err
+    done = pyplay(*command, "-i", "hosts.yml", *(word for word in made.arguments if word != "--check"), "site.yml")
+    paths = [path for top in ("out", "w") for path in (pyplay.root / top).rglob("*")]
+    files = {path: (oct(path.lstat().st_mode), path.lstat().st_nlink, content(path)) for path in paths}
+    return (done.code, RECAP.findall(done.out), files), done.out + done.err
+
+
+@pytest.mark.parametrize("seed", seeds(range(16), fresh=30))
+def test_an_apply_ends_as_a_run(pyplay, seed):
+    for made in map(project, range(100 * seed, 100 * seed + 100)):
+        if made.ordered and "/out/" in str(made.files) and not (ran := outcome(pyplay, made)[0])[0]:
+            break
+    applied, output = outcome(pyplay, made, *APPLY)
+    assert (applied, ran[0]) == (ran, 0), output
+
+
+@pytest.mark.parametrize("seed", seeds(range(6), fresh=20))
+def test_tasks_that_collide_on_a_few_paths_leave_the_files_of_a_run(pyplay, seed):
+    made = file_project(seed)
+    (play,) = made.files["site.yml"]
+    ran, output = outcome(pyplay, made)
+    while failed := FAILED_TASK.findall(output):
+        play["tasks"] = [task for task in play["tasks"] if task.get("name") not in failed]
+        ran, output = outcome(pyplay, made)
+    applied, output = outcome(pyplay, made, *APPLY)
+    assert (applied, ran[0]) == (ran, 0), output

@@ -13,7 +13,7 @@ import asyncssh
 from network import switches
 
 COLLECTIONS = os.environ.get("PYPLAY_NETWORK_COLLECTIONS", "")
-"""A directory with `ansible_collections`. `.ci/run` names those that the tests need."""
+"""A directory with `ansible_collections`. `.ci/setup` names those that the tests need."""
 
 
 class Switch(switches.Switch):

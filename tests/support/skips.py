@@ -44,7 +44,7 @@ PACKAGES = {
 
 OTHERS = {
     "need the lab (make test-hosts)": r"lab|PYPLAY_LAB",
-    "need ansible-core, collections or Terraform (see .ci/run)": "PYPLAY_(ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL|NETWORK_COLLECTIONS)",
+    "need ansible-core, collections or Terraform (see .ci/setup)": "PYPLAY_(ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL|(NETWORK|ORACLE)_COLLECTIONS)",
     "need root": "root|useradd",
     "need mount namespaces": "namespaces?|mounted|mounting",
 }
@@ -59,7 +59,7 @@ def need_of(reason: str) -> str:
 
 
 def is_provided(reason: str) -> bool:
-    """Whether `.ci/run` provides what a skipped test lacks."""
+    """Whether `.ci/setup` provides what a skipped test lacks."""
     return need_of(reason) != _NOT_IN_CI
 
 

@@ -1,7 +1,6 @@
 """Cloud hosts: made by a module of a collection against moto, added to the inventory, then configured.
 
-PYPLAY_CLOUD names a virtual environment with moto's server, boto3 and the collection amazon.aws in its site-packages
-(`pip install 'moto[server]' boto3 ansible`). The instances are SSH servers on loopback, since moto starts no machines.
+The instances are SSH servers on loopback, since moto starts no machines.
 """
 
 from __future__ import annotations
@@ -24,22 +23,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 ROOT = Path(__file__).parents[2]
-CLOUD = Path(os.environ.get("PYPLAY_CLOUD", "/nowhere"))
-COLLECTIONS = next(CLOUD.glob("lib/python3*/site-packages/ansible_collections"), None)
+COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
 
-
-def missing() -> str:
-    """Return the missing requirement of the test."""
-    if "PYPLAY_CLOUD" not in os.environ:
-        return "PYPLAY_CLOUD names no virtual environment"
-    if not (CLOUD / "bin" / "moto_server").exists():
-        return f"{CLOUD} has no moto_server"
-    if COLLECTIONS is None or not (COLLECTIONS / "amazon" / "aws").exists():
-        return f"{CLOUD} has no collection amazon.aws"
-    return ""
-
-
-pytestmark = pytest.mark.skipif(bool(missing()), reason=missing())
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS is not set")]
 
 PLAYBOOK = """
 - name: Make the machines
@@ -85,7 +71,9 @@ PLAYBOOK = """
 def endpoint(tmp_path: Path) -> Iterator[str]:
     """Start moto's server; yields its address."""
     log = (tmp_path / "moto.log").open("w+")
-    server = subprocess.Popen([CLOUD / "bin" / "moto_server", "-H", "127.0.0.1", "-p", "0"], stdout=log, stderr=log)
+    server = subprocess.Popen(
+        [sys.executable, "-m", "moto.server", "-H", "127.0.0.1", "-p", "0"], stdout=log, stderr=log
+    )
     try:
         assert wait_until(lambda: address_in(tmp_path / "moto.log")), "moto did not start"
         yield address_in(tmp_path / "moto.log")
@@ -131,14 +119,14 @@ def test_machines_are_made_added_and_configured(
     (tmp_path / "site.yml").write_text(PLAYBOOK)
     common = (directory / "inventory.ini").read_text().partition("[demo:vars]\n")[2]
     (tmp_path / "inventory.ini").write_text(f"[web]\n[web:vars]\n{common}")
-    given = {"cloud": endpoint, "cloud_python": str(CLOUD / "bin" / "python"), "secret": "top-secret", "ports": ports}
+    given = {"cloud": endpoint, "cloud_python": sys.executable, "secret": "top-secret", "ports": ports}
     (tmp_path / "given.json").write_text(json.dumps(given))
 
     def run() -> str:
         done = run_command(
             [sys.executable, "-m", "pyplay", "-i", "inventory.ini", "-e", "@given.json", "site.yml"],
             cwd=tmp_path,
-            env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "HOME": str(tmp_path)},
+            env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": COLLECTIONS, "HOME": str(tmp_path)},
         )
         assert done.returncode == 0, done.stdout + done.stderr
         assert "top-secret" not in done.stdout + done.stderr

@@ -8,7 +8,7 @@ import pytest
 from starts import PYPLAY
 from test_parity import CASES, command_lines, files, prepare, run, without
 
-SAMPLE = {"delegation", "includes", "templates"}
+SAMPLE = {"delegation", "files", "handlers", "includes", "loops", "roles", "serial", "templates"}
 
 
 @pytest.mark.parametrize(

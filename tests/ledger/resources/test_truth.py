@@ -16,7 +16,6 @@ from pyplay.playbook.builtin import BUILTIN
 if TYPE_CHECKING:
     from pathlib import Path
 
-QUICK = {"a directory still to come", "two tasks on one path", "reads"}
 QUESTIONS = {
     ("path", "type"): "stat -c %F {} | sed 's/.* //'",
     ("path", "mode"): "stat -c %04a {}",
@@ -46,8 +45,7 @@ def playbooks() -> dict[str, Any]:
         name, args = call_of(case)
         task = {"name": "it " + ("change" if case["expect"] else "action"), name: args}
         cases.setdefault(name, case | {"tasks": [task], "converges": True})
-    cases |= yaml.safe_load((FOLDER / "playbooks.yml").read_text())
-    return {name: case | {"slow": name not in QUICK} for name, case in cases.items()}
+    return cases | yaml.safe_load((FOLDER / "playbooks.yml").read_text())
 
 
 def assert_true(machine: Machine, steps: dict[str, Any], changed: dict[str, bool]) -> None:
@@ -75,8 +73,9 @@ def planned(machine: Machine, project: Project) -> dict[str, Any]:
     return steps
 
 
-@pytest.mark.slow
 class TestRun:
+    @pytest.mark.long
+    @pytest.mark.sample(7)
     @pytest.mark.parametrize("case", rows(playbooks()))
     def test_a_plain_run_does_what_was_planned(self, machine: Machine, tmp_path: Path) -> None:
         project = Project(machine, tmp_path)
@@ -85,6 +84,7 @@ class TestRun:
 
 class TestApply:
     @pytest.mark.long
+    @pytest.mark.sample(4)
     @pytest.mark.parametrize("case", rows(playbooks()))
     def test_an_apply_does_what_was_planned(self, machine: Machine, tmp_path: Path) -> None:
         project = Project(machine, tmp_path)

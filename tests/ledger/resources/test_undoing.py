@@ -27,7 +27,8 @@ def playbooks() -> dict[str, Any]:
     return cases
 
 
-@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
     def changes() -> list[Any]:

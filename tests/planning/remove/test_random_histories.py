@@ -27,6 +27,7 @@ from edited_project import EDITS, HOSTS, KINDS, PLAYBOOKS, Project
 from hypothesis import HealthCheck, Phase, note, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
+from seeds import fresh_seeds
 
 ACCIDENTS = ("source", "limit", "dead", "kill")
 NUMBERS = st.integers(0, 20)
@@ -309,10 +310,10 @@ class History(RuleBasedStateMachine):
         self.check_nothing_is_left(stack, set())
 
 
-def explore(examples):
+def explore(examples, steps):
     limits = settings(
         max_examples=examples,
-        stateful_step_count=4,
+        stateful_step_count=steps,
         deadline=None,
         phases=[Phase.generate],  # shrinking would take hours
         suppress_health_check=list(HealthCheck),
@@ -322,9 +323,9 @@ def explore(examples):
 
 @pytest.mark.long
 def test_a_few_histories():
-    explore(4)
+    explore(8, steps=6)
 
 
 @pytest.mark.slow
 def test_many_histories():
-    explore(int(os.environ.get("PYPLAY_EXAMPLES", "100")))
+    explore(len(fresh_seeds(30)), steps=8)
