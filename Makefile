@@ -15,13 +15,13 @@ ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
 PURE_TESTS = $(addprefix tests/,diagnostics engine graph inventory config playbook source variables planning/model planning/file planning/render planning/snapshot test_layers.py)
 TIER = and not slow
-PLAIN = not lab and not parity and not tools $(TIER)
+PLAIN = not lab and not parity and not tools and not selinux and not benchmarks $(TIER)
 SHORT = $(PLAIN) and not long
 PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-short test-long test-parity test-modules test-collections test-hosts test-tools test-all constraints lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-short test-long test-parity test-modules test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -55,7 +55,7 @@ test-long: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(PLAIN)' $(PARALLEL)
 
 test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -m 'parity and not lab $(TIER)' $(PARALLEL)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
 test-modules: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
@@ -71,6 +71,12 @@ test-collections: $(VENV)/.installed-dev
 test-hosts: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -m 'lab $(TIER)'
 
+test-selinux: $(VENV)/.installed-dev
+	LAB_DIR=$(LAB_DIR) $(PYTEST) -m selinux tests/system
+
+test-benchmarks: $(VENV)/.installed-dev
+	LAB_DIR=$(LAB_DIR) FLEET=2 lab/with-hosts $(PYTEST) tests/test_benchmarks.py
+
 test-tools: $(VENV)/.installed-dev $(TOOLS)/.installed
 	PYPLAY_TOOLS="$(CURDIR)/$(TOOLS)/bin" $(PYTEST) -q tests/tools
 
@@ -80,9 +86,13 @@ constraints:
 	$(LOCK) --all-extras pyproject.toml -o constraints.txt
 	printf '%s\n' ansible-lint molecule pytest-testinfra | $(LOCK) - -o tests/tools/requirements.txt
 
-# Also the slow tests, and every comparison with ansible-core.
-test-all: $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" $(MAKE) lint test-long test-parity test-hosts test-tools TIER=
+# Every test, also the slow ones; one that is skipped fails. SEED chooses the generated examples. It needs .ci/setup.
+SEED ?= 0
+PARTS ?= long parity hosts selinux tools modules collections benchmarks
+test-all: $(VENV)/.installed-all
+	@echo "The seed is $(SEED). To repeat this run: .ci/run test-all --seed $(SEED) $(PARTS)"
+	PYPLAY_SEED=$(SEED) $(MAKE) --keep-going $(addprefix test-,$(PARTS)) TIER= FIRST=$$(($(SEED) * 100 + 1)) CASES=$(or $(CASES),3) \
+		PYTEST='$(PYTEST) --no-skips --hypothesis-profile=explore --hypothesis-seed=$(SEED)'
 
 coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage erase
@@ -132,6 +142,11 @@ $(VENV)/.installed-dev: $(VENV)/.created pyproject.toml constraints.txt
 	$(INSTALL) -e '.[dev]'
 	touch $@ $(VENV)/.installed
 
+# What published plugins import. Only slow tests run them.
+$(VENV)/.installed-all: $(VENV)/.installed-dev
+	$(INSTALL) 'ara[server]==1.8.0' python-memcached
+	touch $@
+
 $(VENV)/.installed-cluster: $(VENV)/.installed
 	$(INSTALL) -e '.[cluster]'
 	touch $@
@@ -153,7 +168,7 @@ $(TOOLS)/.installed: tests/tools/requirements.txt
 $(ORACLE)/.installed:
 	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 13) and "ansible-core needs Python 3.13 or newer: make ORACLE_PYTHON=/path/to/python3.13")'
 	$(ORACLE_PYTHON) -m venv $(ORACLE)
-	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict
+	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict redis python-memcached
 	touch $@
 
 $(VENV)/.rivals: $(VENV)/.created
