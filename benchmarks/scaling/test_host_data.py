@@ -14,7 +14,7 @@ from timing import is_linear
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.remove.replacements.extent import outermost
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.report.former_secrets import FormerSecrets
+from pyplay.report.old_text import OldText, Writer
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
 
@@ -35,10 +35,10 @@ def test_reports_take_linear_time(name: str, tmp_path: Path) -> None:
 def test_many_old_lines_and_long_new_ones_take_linear_time(piece: str, ends: int) -> None:
     def work(count: int) -> None:
         after = "\n".join(f"a {piece * count}{MASK}{end}" for end in range(ends))
-        diff = {"before": "\n".join(f"a {n}" for n in range(count)), "after": after}
-        former = FormerSecrets()
-        former.learn([diff | {"after": after.replace(MASK, "sesame")}], lambda text: text.replace("sesame", MASK))
-        former.hidden_in(diff)
+        before, secrets = "\n".join(f"a {n}" for n in range(count)), SecretTexts()
+        secrets.add("sesame")
+        for action in ("copy", "replace", ""):
+            OldText(before, after.replace(MASK, "sesame"), secrets, Writer(action)).sides()
 
     assert is_linear(work, 500)
 

@@ -34,7 +34,7 @@ def test_a_diff_does_not_show_the_secrets_of_another_playbook(pyplay):
     assert pyplay("vault", "encrypt", *vault, "secrets.yml").code == 0
     assert pyplay("apply", *WORDS, *vault, "one.yml", "--auto-approve").code == 0
     planned = pyplay("plan", *WORDS, "two.yml", "--format", "markdown", "-o", "x.plan")
-    assert "a task of one.yml wrote a secret to its file" in planned.err
+    assert "key=(hidden)" in planned.out
     assert "visible" in planned.out
     assert "sesame" not in planned.out + planned.err + pyplay("show", "x.plan", "--json").out
 
@@ -59,7 +59,7 @@ def test_two_playbooks_that_write_different_content(pyplay):
 
 
 @pytest.mark.long
-def test_a_playbook_that_shares_a_file_is_not_said_to_have_written_its_secret(pyplay):
+def test_a_playbook_that_shares_a_file_shows_only_its_own_lines(pyplay):
     def line(text, **keywords):
         return {"lineinfile": {"path": f"{pyplay.root}/env", "line": text, "create": True, "mode": "0640"}, **keywords}
 
@@ -68,6 +68,5 @@ def test_a_playbook_that_shares_a_file_is_not_said_to_have_written_its_secret(py
         assert pyplay("apply", *WORDS, name, "--auto-approve").code == 0
     pyplay.write({"one.yml": play(line("A={{ 'sesame' }}", no_log=True), line("C=1"))})
     planned = pyplay("plan", *WORDS, "one.yml")
-    assert "its file holds a secret, and a task of two.yml writes to it too" in planned.err
-    assert "two.yml wrote a secret" not in planned.err
+    assert "+C=1" in planned.out
     assert "sesame" not in planned.out

@@ -45,8 +45,10 @@ from pyplay.planning.remove.undo_module import arguments_for
 from pyplay.planning.remove.undoing import RunUndo
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.pictures import orphans_of
+from pyplay.report.secret_files import SecretFiles
 from pyplay.run.request import RunRequest
 from pyplay.source.read_log import ReadLog
+from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.store import Store
 
 if TYPE_CHECKING:
@@ -144,7 +146,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     outcome = RemovalAnswer(Status.LEFT, needed_by=("/other",))
     batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals])
     plan = Plan(hosts=plan.hosts, orphans=Orphans(removals=tuple(removals)))
-    document_of(plan, str, str)
+    document_of(plan, str, str, SecretFiles(SecretTexts()))
     add_orphans(cast("Any", SimpleNamespace(graph=Graph(), orphans=orphans_of(plan)["h"])))
     calls = RemovalCall(ledger, [removal for removal in removals if removal.changes], check=True)._calls()
     return len(encode(plan)) + len(pickle.dumps(plan)) + sum(len(json.dumps(arguments_for(i))) for _, i in calls)
@@ -165,7 +167,7 @@ def replace_tainted(ledger: Ledger, steps: Sequence[Step]) -> None:
         loops=bool,
     )
     chosen = choose_replacements(inputs, "h", [replace(first, replacement=forced), *steps[1:]], {})
-    document_of(Plan(hosts={"h": HostPlan(steps=tuple(chosen))}), str, str)
+    document_of(Plan(hosts={"h": HostPlan(steps=tuple(chosen))}), str, str, SecretFiles(SecretTexts()))
 
 
 def process(shape: Shape, size: int, directory: Path) -> int:

@@ -306,6 +306,7 @@ class Settings:
     )
     diff_always: bool = setting(False, "Show differences without --diff.", ini="diff.always")
     diff_context: int = setting(3, "Lines of context in diffs.", ini="diff.context")
+    diff_reveal: bool = own_setting(False, "Show the old text of files with secrets in diffs, and store no diffs.")
     max_diff_size: int = setting(104448, "Maximum file size for diffs, in bytes.", ansible="MAX_FILE_SIZE_FOR_DIFF")
     module_name: str = setting("command", "Default module for ad-hoc commands.", env="", ansible="DEFAULT_*")
     module_args: str | None = setting(None, "Default arguments for ad-hoc commands.", ansible="DEFAULT_*")

@@ -11,7 +11,6 @@ from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.flows.plain_run import has_ledger
 from pyplay.history.queries import known_runs, later_changes
 from pyplay.history.sharing import synchronize
 from pyplay.ledger.documents import RUN
@@ -34,7 +33,7 @@ def risks_of_later_runs(project: Project, stopped_in: Mapping[str, str]) -> list
     if not synchronize(state_directory(os.environ), project.settings, project.warn):
         unknown[f"the shared history cannot be read, {_UNKNOWN}"] = None
     try:
-        if stopped_in and has_ledger(project):
+        if stopped_in and project.has_ledger():
             changes.update(_in_ledger(project, stopped_in))
     except AuthorError as error:
         unknown[f"the ledger cannot be read ({error}), {_UNKNOWN}"] = None

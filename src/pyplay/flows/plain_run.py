@@ -10,7 +10,6 @@ from pyplay.planning.modes import guard_mode, plain_mode
 from pyplay.resume.tracking import tracked
 from pyplay.run.opening import open_project
 from pyplay.run.remembering import Remembering
-from pyplay.source.paths import directories_with_ledger
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -61,18 +60,12 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
 
 def mode_of(project: Project) -> Callable[[], RunMode]:
     """Return the mode of a run that records nothing. Beside a ledger, it protects resources."""
-    return partial(guard_mode, tuple(project.request.playbooks)) if has_ledger(project) else plain_mode
-
-
-def has_ledger(project: Project) -> bool:
-    """Whether the project uses a ledger that may exist. This does not open it."""
-    settings, starts = project.settings, (".", *project.request.playbooks[:1])
-    return settings.ledger != "never" and bool(settings.ledger_url or any(map(directories_with_ledger, starts)))
+    return partial(guard_mode, tuple(project.request.playbooks)) if project.has_ledger() else plain_mode
 
 
 def handlers_of_applies(project: Project) -> HandlersOfApplies | None:
     """Return the handlers that applies have left pending, if there is a ledger."""
-    if not has_ledger(project):
+    if not project.has_ledger():
         return None
     from pyplay.planning.record.handlers_of_applies import LedgerHandlers  # noqa: PLC0415  # only beside a ledger
 

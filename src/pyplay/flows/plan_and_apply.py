@@ -12,6 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay import VERSION
+from pyplay.diagnostics.errors import OptionsError
 from pyplay.flows.loading import load
 from pyplay.planning.file.overrides import request_of
 from pyplay.planning.render.approval import check_can_ask, is_approved
@@ -89,7 +90,10 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
-    proposal, _, console = propose(request.run, caller, watch=watch, destroy=request.destroy)
+    proposal, project, console = propose(request.run, caller, watch=watch, destroy=request.destroy)
+    if project.settings.diff_reveal:
+        hint = "others may read a saved plan; leave out -o, or unset PYPLAY_DIFF_REVEAL"
+        raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
     plan_file.write_proposal(request.out, proposal, key, VERSION)
     return proposal.document, console
 

@@ -6,7 +6,7 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, names_to_watch, watched_groups
-from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
+from pyplay.ledger.model import IDENTITY, LAYOUT, SECRET_TEXT, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
@@ -60,16 +60,24 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
         tainted=report.tainted or (entry.tainted and not resource.changes),
         pending=False,
         accepted=False,
-        secret=tuple(sorted({*_still_secret(entry), *resource.secret})),
+        secret=_secret_names(entry, resource),
         run=run if resource.changes else entry.run,
     )
+
+
+def _secret_names(entry: LedgerEntry, resource: Resource) -> tuple[str, ...]:
+    """Return what is secret in `entry` after `resource`. A file that has had a secret keeps its newest layout."""
+    names = (*_still_secret(entry), *resource.secret)
+    layouts = [name for name in names if name.startswith(LAYOUT)]
+    return tuple(sorted(set(names).difference(layouts).union(layouts[-1:] if SECRET_TEXT in names else ())))
 
 
 def _still_secret(entry: LedgerEntry) -> Collection[str]:
     """Return the secret attributes of `entry`. If a host has invented very many, omit those that it no longer has."""
     if len(entry.secret) <= _MAX_SECRET_NAMES:
         return entry.secret
-    return {IDENTITY, SELECTOR, *DIGESTS, *(entry.attributes or ()), *(entry.original or ())}.intersection(entry.secret)
+    names = {IDENTITY, SELECTOR, SECRET_TEXT, *DIGESTS, *(entry.attributes or ()), *(entry.original or ())}
+    return names.intersection(entry.secret)
 
 
 def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerEntry:

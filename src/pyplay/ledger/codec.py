@@ -15,7 +15,17 @@ import sys
 import zlib
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.model import IDENTITY, ON_DESTROY, ChangeRecord, Claim, Key, LedgerEntry, Ownership, Unreadable
+from pyplay.ledger.model import (
+    IDENTITY,
+    LAYOUT,
+    ON_DESTROY,
+    ChangeRecord,
+    Claim,
+    Key,
+    LedgerEntry,
+    Ownership,
+    Unreadable,
+)
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.startup.fork_safety import cached_property
 
@@ -103,6 +113,9 @@ class RowCodec:
         If the resource's identity is secret, the name is a placeholder, and the real identity is encrypted in the body.
         """
         body = {name: value for name in _ENTRY_FIELDS if (value := getattr(entry, name))}
+        if layout := entry.layout:  # its digest would let someone check guesses
+            body["secret"] = [name for name in entry.secret if not name.startswith(LAYOUT)]
+            body["layout"] = self._encrypt(layout)
         body["ownership"] = entry.ownership
         body["attributes"] = self._encrypt_members(entry.attributes, entry.secret)
         body["original"] = self._encrypt_members(entry.original, entry.secret)
@@ -143,6 +156,8 @@ class RowCodec:
     def read_entry(self, key: Key, body: JsonObject, version: int = 0) -> LedgerEntry:
         """Return the entry that is stored under `key`."""
         secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
+        if "layout" in body and isinstance(layout := self._decrypt(body["layout"]), str):
+            secret = tuple(sorted((*secret, LAYOUT + layout)))
         if "identity" in body:
             alias, decrypted = key.identity, self._decrypt(body["identity"])
             identity, needs = (alias + decrypted.sealed, ()) if isinstance(decrypted, Unreadable) else decrypted

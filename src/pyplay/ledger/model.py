@@ -34,6 +34,9 @@ IDENTITY = "(identity)"
 SECRET_TEXT, PLAIN_TEXT = "(secret text)", "(plain text)"
 """The markers in `LedgerEntry.secret` for whether a file with a secret digest got text that must not be shown."""
 
+LAYOUT = "(layout)"
+"""Starts the marker in `LedgerEntry.secret` that says where the secrets stand in a file. It is stored encrypted."""
+
 SELECTOR = "(selector)"
 """The marker in `LedgerEntry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
 
@@ -215,6 +218,11 @@ class LedgerEntry:
     def may_show_text(self) -> bool:
         """Whether nothing that pyplay wrote to this file, or this part of one, is known or suspected to be secret."""
         return SECRET_TEXT not in self.secret and (PLAIN_TEXT in self.secret or "content" not in self.secret)
+
+    @property
+    def layout(self) -> str:
+        """Where the secrets stood in the text that was last written to this file (see `report/old_text.py`), or ""."""
+        return next((name.removeprefix(LAYOUT) for name in self.secret if name.startswith(LAYOUT)), "")
 
     @property
     def is_named(self) -> bool:

@@ -9,6 +9,8 @@ from collections import deque
 from itertools import islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.remote.module_utils.no_log import MASK
+
 if TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -25,15 +27,19 @@ class _Masked(NamedTuple):
 
 
 class RememberingMask:
-    """Masks a text when it is called. It also remembers the large values that `members` has masked last."""
+    """Masks a text when it is called. It also remembers the large values that `members` has masked last.
+
+    `hidden_texts` has the hashes of texts that are masked as a whole, although they hold no known secret.
+    """
 
     def __init__(self, secrets: SecretTexts) -> None:
         self._secrets, self._secret_count = secrets, len(secrets)
         self._recent: deque[_Masked] = deque(maxlen=_REMEMBERED)
+        self.hidden_texts = set[int]()
 
     def __call__(self, text: str) -> str:
         """Return `text` with every secret masked."""
-        return self._secrets.mask(text)
+        return MASK if hash(text) in self.hidden_texts else self._secrets.mask(text)
 
     def members(self, value: Any, mask_members: Callable[[Any], Any]) -> Any:
         """Return `mask_members(value)` for a list or dict, or `value` itself if it holds no secret."""

@@ -23,7 +23,7 @@ _PREFIXES = ("ANSIBLE_", "PYPLAY_")
 _MAY_BE_SECRET = re.compile(r"PASS|PW|TOKEN|SECRET|KEY|PIN\b|AUTH|CRED")
 _PASSWORD_IN_URL = re.compile(r"(://[^/@:]*):[^/]*(?=@)|\b\w*password=[^&\s]*")
 _URLS = ("executor", "ledger_url", "history_url")
-_OF_THE_TERMINAL = ("color_", "nocolor", "force_color", "progress", "editor", "pager")
+_OF_THE_TERMINAL = ("color_", "nocolor", "force_color", "progress", "editor", "pager", "diff_reveal")
 """How the names of the settings begin that depend on where the user sits. They are not kept."""
 _SECRET_FILES = ("vault_password_file", "connection_password_file", "become_password_file", "private_key_file")
 """Settings that often name a temporary file. If it is gone, the present value applies."""

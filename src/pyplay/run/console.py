@@ -21,10 +21,12 @@ if TYPE_CHECKING:
     from pyplay.contract.terminal import Terminal
     from pyplay.history.recorder import HistoryRecorder
     from pyplay.report.assembly import ReporterFactory
-    from pyplay.report.former_secrets import FormerSecrets
+    from pyplay.report.growing import RememberingMask
     from pyplay.report.live.screen import Screen
     from pyplay.report.names import ReporterChoice
     from pyplay.report.output import Output
+    from pyplay.run.event_diffs import EventDiffs
+    from pyplay.run.project import Project
     from pyplay.run.run_log import RunLog
     from pyplay.templating.secrets import SecretTexts
 
@@ -46,8 +48,8 @@ class Console:
     - If `live` is true, the lines of commands are shown while they run.
     - `warned` collects the warnings that were shown, so that none is shown twice.
 
-    If the command is recorded in the history, the attribute `history` returns its recorder. An apply sets
-    `former_secrets` to those that its plan has found.
+    If the command is recorded in the history, the attribute `history` returns its recorder. If it runs tasks,
+    `project` knows what their diffs may show.
     """
 
     def __init__(
@@ -68,7 +70,8 @@ class Console:
         self._reporters: dict[str, Sequence[Reporter]] = {}
         self._later: list[Callable[[], Reporter]] = []
         self.history: Callable[[], HistoryRecorder] | None = None
-        self.former_secrets: FormerSecrets | None = None
+        self.project: Project | None = None
+        self._diffs: EventDiffs | None = None
 
     @cached_property
     def choice(self) -> ReporterChoice:
@@ -156,19 +159,26 @@ class Console:
             self._log.add(text)
 
     def _mask_event(self, value: Any) -> Any:
-        """Return the event `value` with its secrets masked."""
-        if not (self._secrets or self.former_secrets):
+        """Return the event `value` with its secrets masked, and without the old text that its diffs may not show."""
+        ended: Any = getattr(value, "item", None) or getattr(value, "result", None)
+        if hasattr(ended, "diff") and self.project and (self._secrets or self._options.diff or ended.diff):
+            value = self._event_diffs(self.project).shown(value)
+        if not (self._secrets or (self._diffs and self._diffs.files.hidden_texts)):
             return value
-        from pyplay.report.former_secrets import FormerSecrets  # noqa: PLC0415
         from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
 
-        if self.former_secrets is None:
-            self.former_secrets = FormerSecrets()
-        mask = self._remembering_mask
-        return self.former_secrets.hidden_in_event(value, mask_event(value, mask), mask)
+        return mask_event(value, self._remembering_mask)
+
+    def _event_diffs(self, project: Project) -> EventDiffs:
+        if self._diffs is None:
+            from pyplay.run.event_diffs import EventDiffs  # noqa: PLC0415  # most runs show no diffs
+
+            self._diffs = EventDiffs(project, self.remark)
+            self._remembering_mask.hidden_texts = self._diffs.files.hidden_texts
+        return self._diffs
 
     @cached_property
-    def _remembering_mask(self) -> Callable[[str], str]:
+    def _remembering_mask(self) -> RememberingMask:
         from pyplay.report.growing import RememberingMask  # noqa: PLC0415  # few runs have secrets
 
         return RememberingMask(self._secrets)

@@ -37,6 +37,7 @@ def open_project(
         live=caller.live,
         warned=project.warned,
     )
+    console.project = project
     if caller.reporters:
         console.reporter.add(*caller.reporters)
     project.send_warnings_to(console.warn)

@@ -27,6 +27,7 @@ from pyplay.run.run_options import run_options
 from pyplay.source import inputs, limits
 from pyplay.source.booleans import read_boolean
 from pyplay.source.ownership import is_world_writable, other_owner
+from pyplay.source.paths import directories_with_ledger
 from pyplay.source.prefixes import short_name
 from pyplay.source.read_log import ReadLog
 from pyplay.source.state import timed_name
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.plugins.adapters.user_plugins import UserPlugins
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
+    from pyplay.report.secret_files import SecretFiles
     from pyplay.run.request import Caller, RunRequest
     from pyplay.shipping.search import ModuleSearch
     from pyplay.source.shapes import Variables
@@ -110,6 +112,18 @@ class Project:
     def warn(self, diagnostic: Diagnostic) -> None:
         """Report a warning."""
         self._on_warning(diagnostic)
+
+    def has_ledger(self) -> bool:
+        """Whether the project uses a ledger that may exist. This does not open it."""
+        settings, starts = self.settings, (".", *self.request.playbooks[:1])
+        return settings.ledger != "never" and bool(settings.ledger_url or any(map(directories_with_ledger, starts)))
+
+    @cached_property
+    def secret_files(self) -> SecretFiles:
+        """The files whose old text no diff may show."""
+        from pyplay.report.secret_files import SecretFiles  # noqa: PLC0415  # most runs show no diffs
+
+        return SecretFiles(self.secrets, reveals=self.settings.diff_reveal)
 
     @cached_property
     def run_id(self) -> str:

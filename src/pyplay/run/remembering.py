@@ -153,7 +153,7 @@ class _WatchedRun:
         room = min(_MAX_OUTPUT_BYTES, max(0, settings.history_max_size) * _MEGABYTE // 2 or _MAX_OUTPUT_BYTES)
         retention = OutputRetention(
             failures=is_builtin and choice.stdout in _SHOW_FAILURES,
-            diffs=is_builtin and choice.stdout in _SHOW_DIFFS,
+            diffs=is_builtin and choice.stdout in _SHOW_DIFFS and not settings.diff_reveal,
             max_bytes=room if settings.history_output else 0,
             diff_context=max(0, settings.diff_context),
         )

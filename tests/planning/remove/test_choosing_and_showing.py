@@ -74,7 +74,7 @@ def test_diff_shows_what_undo_and_destroy_change_but_no_secret(pyplay: Any) -> N
     for words in (("undo", "last"), ("destroy", "site.yml")):
         out = pyplay(*words, "--check", "--diff").out
         assert {"-ours", "+theirs", "-made here", "-second"} <= set(map(str.strip, out.splitlines())), out
-        assert (out.count("may hold a secret"), "-word" in out) == (3, False), out
+        assert (out.count("-(hidden)"), "-word" in out) == (3, False), out
     assert "made here" not in pyplay("destroy", "site.yml", "--check").out
 
 

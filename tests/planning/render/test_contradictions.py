@@ -6,7 +6,9 @@ from typing import Any
 
 import pytest
 
+from pyplay.planning.model.steps import Step
 from pyplay.planning.render.contradictions import edited_lines
+from pyplay.templating.secrets import SecretTexts
 
 
 @pytest.mark.parametrize(
@@ -14,11 +16,13 @@ from pyplay.planning.render.contradictions import edited_lines
     [
         ([{"before": "a", "after": "b"}], [{"before": "c", "after": "b"}, {"before": {}}], ["-a", "+c"]),
         ([], {"before": "c", "after": "b"}, ["-b", "+c"]),
-        ([], {"before": "top\nsecret", "after": ""}, ["+***"]),
+        ([], {"before": "top\nsecret", "after": ""}, ["+(also hidden)"] * 2),
         ([], {"before": "x\n" * 100_000, "after": ""}, [*["+x"] * 17, "… (a new plan shows the rest)"]),
         *(([], hostile, []) for hostile in (None, "text", [1], {"before": 1, "after": "b"})),
     ],
 )
 def test_the_edited_lines_are_shown(planned: Any, actual: Any, shown: list[str]) -> None:
-    lines = edited_lines(planned, actual, lambda text: text.replace("top\nsecret", "***"))
+    secrets = SecretTexts()
+    secrets.add("top\nsecret")
+    lines = edited_lines(Step(address="a", action="copy", diffs=tuple(planned)), actual, secrets)
     assert [line.strip() for line in lines[3:]] == shown

@@ -10,7 +10,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
 from pyplay.cli.tools.ledger_options import PRUNE, STACK, WORKSPACE
-from pyplay.cli.tools.report_options import FORMAT, format_of, refuse_other_options, show
+from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, refuse_other_options, show
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
@@ -59,6 +59,7 @@ PLANNING_OPTIONS = (
 OUTPUT_OPTIONS = (
     o.option("-o", "--out", metavar="FILE", help="Save the plan, for `pyplay show` and `pyplay apply`."),
     *FORMAT,
+    *NO_DIFF,
     o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do."),
     o.option("--destroy", is_flag=True, help="Plan what `pyplay destroy` would do."),
     o.option("--refresh-only", is_flag=True, help="Show drift instead, as `pyplay drift` does."),
@@ -86,7 +87,7 @@ def command(**params: Any) -> int:
     if params["destroy"]:
         from pyplay.cli.commands import destroy  # noqa: PLC0415
 
-        own = {"out", "output_format", "as_json", "detailed_exitcode"}
+        own = {"out", "output_format", "as_json", "no_diff", "detailed_exitcode"}
         refuse_other_options("--destroy", {*own, *(each.name for each in destroy.command.params)})
         run = destroy.request_of(params)
     elif params["playbooks"]:
@@ -95,7 +96,7 @@ def command(**params: Any) -> int:
         raise click.MissingParameter(param_type="argument", param_hint="'PLAYBOOK...'")
     request = plan_and_apply.PlanRequest(run=run, out=path, brief=output_format != "json", destroy=params["destroy"])
     document, console = plan_and_apply.plan(request, o.caller(params))
-    show(document, console.output, output_format)
+    show(document, console.output, output_format, no_diff=params["no_diff"])
     if path and (params["destroy"] or any(group["status"] == "planned" for group in document["groups"])):
         console.write_note(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")
     elif path:

@@ -8,11 +8,11 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools.report_options import FORMAT, format_of, show
+from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 
 
 @click.command(cls=o.Command)
-@o.shared(FORMAT, o.COMMON)
+@o.shared(FORMAT, NO_DIFF, o.COMMON)
 @click.argument("path", metavar="PLAN")
 def command(*, path: str, verbose: int, **params: Any) -> int:
     """Show a saved plan."""
@@ -25,5 +25,6 @@ def command(*, path: str, verbose: int, **params: Any) -> int:
 
     document = read_document(path, find_key(os.environ))
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths
-    show(document, Console(settings, RunOptions(verbosity=verbose), SecretTexts()).output, format_of(params))
+    output = Console(settings, RunOptions(verbosity=verbose), SecretTexts()).output
+    show(document, output, format_of(params), no_diff=params["no_diff"])
     return 0

@@ -25,6 +25,7 @@ FORMAT = (
     ),
     o.option("--json", "as_json", is_flag=True, help="The same as --format json."),
 )
+NO_DIFF = (o.option("--no-diff", is_flag=True, help="Leave the contents of files out of the output."),)
 
 
 def format_of(params: Mapping[str, Any]) -> str:
@@ -35,12 +36,18 @@ def format_of(params: Mapping[str, Any]) -> str:
     return "json" if params["as_json"] else chosen or "text"
 
 
-def show(document: JsonObject, output: Output, output_format: str, *, is_drift: bool = False) -> None:
+def show(
+    document: JsonObject, output: Output, output_format: str, *, is_drift: bool = False, no_diff: bool = False
+) -> None:
     """Write the document of a plan, or of a drift report."""
     import json  # noqa: PLC0415  # --help needs none of it
 
     from pyplay.planning.render import drift_text, markdown, plan_text  # noqa: PLC0415
 
+    if no_diff:
+        from pyplay.planning.render.document import without_diffs  # noqa: PLC0415
+
+        document = without_diffs(document)
     if output_format == "json":
         output.out(json.dumps(document, indent=2) + "\n")
     elif output_format == "markdown":

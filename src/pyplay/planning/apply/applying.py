@@ -31,8 +31,8 @@ from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
-from pyplay.planning.render.document import former_secrets
 from pyplay.planning.render.plan_text import pluralize, with_actions
+from pyplay.planning.render.secret_diffs import note_secret_files
 from pyplay.playbook.addresses import stable_address
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
@@ -76,9 +76,9 @@ def apply_plan(
 
     A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
     """
-    console.former_secrets = former_secrets(plan, project.secrets.mask)
     applier = Applier(plan, project.store, no_refresh=options.no_refresh)
     with record_apply(project, plan, locks, fingerprint) as recording:
+        note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
         save = partial(write_pending, recording.ledger, recording.stack) if recording else None
         ledger_view = recording.recorder.ledger_view if recording else None
         mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)

@@ -266,7 +266,7 @@ class ComparisonRun:
                 "ansible.builtin.slurp", {"src": resource.writes[0]} if resource.writes else {}
             )
             now = {"before": base64.b64decode(result["content"]).decode(), "after": content}
-            return edited_lines(step.diffs, now, self._run.base.environment.secrets.mask)
+            return edited_lines(step, now, self._run.base.environment.secrets)
         return []
 
 

@@ -40,6 +40,7 @@ from pyplay.planning.remove.pruning import check_options, with_removals
 from pyplay.planning.remove.replacements.requests import requested_keys, unmet_requests
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
+from pyplay.planning.render.secret_diffs import with_secret_diffs_marked
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
@@ -64,7 +65,8 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     if uses_ledger(project) or asks_for_ledger:
         return _plan_with_ledger(project, console, playbooks)
     owed = with_those_of_runs(project, {})  # the handlers that earlier runs have notified, but not run
-    return replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
+    plan = replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
+    return with_secret_diffs_marked(plan, project.secret_files, None)
 
 
 def _run_planning(
@@ -104,7 +106,7 @@ def _run_planning(
 def describe(project: Project, plan: Plan, *, brief: bool = False) -> dict[str, Any]:
     """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
     diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
-    return document_of(plan, partial(mask_value, mask=project.secrets.mask), diffs, brief=brief)
+    return document_of(plan, partial(mask_value, mask=project.secrets.mask), diffs, project.secret_files, brief=brief)
 
 
 def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
@@ -141,9 +143,8 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
-        others = OtherStacks(plan, ledger, stack, project.warn)
-        others.warn_of_conflicts()
-        plan = others.without_their_secrets()
+        OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
+        plan = with_secret_diffs_marked(plan, project.secret_files, ledger)
 
         # What the plan rests on. The apply compares it with what it finds.
         basis = Basis(

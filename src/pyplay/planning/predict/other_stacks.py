@@ -3,14 +3,7 @@
 The *ledger* records the applied resources, like Terraform's state, and a *stack* is a playbook's share of it. Each
 entry has a *claim* for every task that manages its resource. Its *scope* is the machine that it is on.
 
-A plan sees only its own tasks, so it would miss two things:
-
-- Another playbook has put a password into the file. This plan has never read that value, and cannot mask it. So the
-  file's diff is not shown.
-- Another playbook writes other content to the file. The two would undo each other in every run, so the plan warns.
-
-Nor can a plan mask a secret that its own tasks have stopped writing. It marks the diffs of such files for
-`report.former_secrets`, which hides the lines that they delete.
+If another playbook writes other content to a file, the two would undo each other in every run, so the plan warns.
 """
 
 from __future__ import annotations
@@ -21,12 +14,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.drift import contents_by_stack
-from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.reports import key_of
-from pyplay.report.former_secrets import HAD_SECRET
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -52,58 +41,9 @@ class OtherStacks:
     def __init__(self, plan: Plan, ledger: Ledger, stack: str, warn: Callable[[Diagnostic], None]) -> None:
         self._plan, self._ledger, self._stack, self._report = plan, ledger, stack, warn
         self._warn = cache(self._warning)  # once for all hosts
-        self._secret_files = cache(self._read_secret_files)
-        self._marked: dict[int, Step] = {}  # by the `id()` of the original, so that hosts keep sharing equal steps
-
-    @cached_property
-    def _planned(self) -> set[tuple[str, str]]:
-        """The stack and address of each task whose secrets the plan can mask."""
-        steps = (step for host in self._plan.hosts.values() for step in host.steps)
-        return {(self._stack, step.address) for step in steps if not step.private}
 
     def _warning(self, code: str, message: str, hint: str) -> None:
         self._report(Diagnostic(code, message, help=hint, severity=Severity.WARNING))
-
-    def without_their_secrets(self) -> Plan:
-        """Return the plan without the diffs of files that hold the secrets of other tasks, which it cannot mask."""
-        hosts = {
-            name: replace(host, steps=tuple(self._shown(name, step) for step in host.steps))
-            for name, host in self._plan.hosts.items()
-            if any(step.diffs for step in host.steps)
-        }
-        return replace(self._plan, hosts={**self._plan.hosts, **hosts})
-
-    def _shown(self, host: str, step: Step) -> Step:
-        """Return `step`. If a file of it may hold a secret, mark its diffs, or drop them if it is another task's."""
-        if not step.diffs or not (files := self._secret_files(step.scope or host)):
-            return step
-        paths = (path for each in (*step.resources, *step.preview) for path in (*each.writes, *each.reads))
-        reasons = [files[path] for path in paths if path in files]
-        if not reasons:
-            return step
-        if not (cause := next(filter(None, reasons), "")):
-            diffs = tuple({**diff, HAD_SECRET: True} for diff in step.diffs)
-            return self._marked.setdefault(id(step), replace(step, diffs=diffs))
-        message = f"the diff of '{step.name}' is not shown, because {cause}"
-        self._warn("secret-in-file", message, "a plan can mask only the vault values that it has read")
-        return replace(step, diffs=())
-
-    def _read_secret_files(self, scope: str) -> Mapping[str, str]:
-        """Return the files that may hold a secret, each with the reason to show no diff of it, if there is one."""
-        reasons: dict[str, str] = {}
-        for entry in self._ledger.entries(scope).values():
-            if SECRET_TEXT not in entry.secret:
-                continue
-            reasons.setdefault(entry.key.id.file, "")
-            for claim in entry.claims:
-                if claim.implied or (claim.stack, claim.address) in self._planned:
-                    continue
-                if all(each.stack == claim.stack for each in entry.claims):
-                    reason = f"a task of {claim.stack} wrote a secret to its file"
-                else:  # the ledger does not record whose secret it is
-                    reason = f"its file holds a secret, and a task of {claim.stack} writes to it too"
-                reasons[entry.key.id.file] = reason
-        return reasons
 
     def warn_of_conflicts(self) -> None:
         """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""

@@ -17,10 +17,11 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, SELECTOR
+from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELECTOR
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Resource
+from pyplay.report.old_text import layout_of
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.startup.dataclass import replace
@@ -42,6 +43,8 @@ _DESCRIPTIVE_OPTIONS = frozenset({
 _CONTENT_OPTIONS = ("checksum", "_size")  # they are computed from the content of a file
 _SECRET_NAME = re.compile(r"pass|secret|token|credential|(api|private|access)_?key|auth|header", re.IGNORECASE)
 _CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
+_CREDENTIALS_TO_LINE_END = re.compile(f"(?:{_CREDENTIALS.pattern}).*")
+_MAX_LAYOUT_CHARS = 1 << 17  # a larger file has no diff, by default
 # A part of a file is named `PATH#SELECTOR`. These selectors hold a digest of the task's text.
 _LINE_DIGEST = re.compile(r"#(line|edit):")
 
@@ -84,20 +87,30 @@ class Secrecy:
             if "update" not in name:  # the "always" of `update_password` is no secret
                 secret_values += filter(None, _texts(call.args[name]))
         resources = [self._mark_resource(each, secret_values, encrypted=bool(encrypted)) for each in call.resources]
-        changes_text = any(resource.changes and _has_text(resource) for resource in resources)
-        if changes_text and (encrypted or not self._shows_diff):
-            marker = self._text_marker(call, content)
-            resources = [_with_marker(each, marker) if _has_text(each) else each for each in resources]
+        if (encrypted or not self._shows_diff) and any(map(_has_text, resources)):
+            markers = self._text_markers(call, content)
+            resources = [_with_markers(each, markers) if _has_text(each) else each for each in resources]
         return replace(call, secret=encrypted, resources=tuple(resources))
 
-    def _text_marker(self, call: Call, content: bytes | str | None) -> str:
-        """Return the marker that says whether the text which `call` writes to a file may be shown later.
+    def _text_markers(self, call: Call, content: bytes | str | None) -> list[str]:
+        """Return the markers that say what may be shown later of the text which `call` writes to a file.
 
         Most arguments are encrypted only as a precaution, so that alone does not tell.
         """
+        changes_text = any(resource.changes and _has_text(resource) for resource in call.resources)
+        if self._private or not self._shows_diff:
+            return [SECRET_TEXT]
         text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
-        is_hidden = self._private or not self._shows_diff or holds_secret([call.args, text], self._secrets)
-        return SECRET_TEXT if is_hidden else PLAIN_TEXT
+        spans = self._secrets.spans(text)
+        # Credentials that are no known secret have no known end.
+        for found in _CREDENTIALS_TO_LINE_END.finditer(text) if len(text) <= _MAX_LAYOUT_CHARS or not spans else ():
+            if not self._secrets.spans(found[0]):
+                spans.append(found.span())
+        is_secret = bool(spans) or holds_secret(call.args, self._secrets)
+        if not (is_secret or changes_text):
+            return []
+        layout = layout_of(text, sorted(spans)) if 0 < len(text) <= _MAX_LAYOUT_CHARS else ""
+        return [SECRET_TEXT if is_secret else PLAIN_TEXT, *([LAYOUT + layout] if layout else [])]
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
         """Whether the argument `name` may be stored unencrypted.
@@ -147,8 +160,8 @@ class Secrecy:
         return any(self._is_literal(option) and self._raw_args[option] == name for option in ("path", "dest", "name"))
 
 
-def _with_marker(resource: Resource, marker: str) -> Resource:
-    return replace(resource, secret=tuple(sorted({*resource.secret, marker})))
+def _with_markers(resource: Resource, markers: Collection[str]) -> Resource:
+    return replace(resource, secret=tuple(sorted({*resource.secret, *markers})))
 
 
 def _has_text(resource: Resource) -> bool:

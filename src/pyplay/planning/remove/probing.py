@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
+from pyplay.report.old_text import Writer
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -35,9 +36,22 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
 
     remover.call_machines(removals, on_outcomes, check=True, diff=diff)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
-    return tuple(
-        apply_probe(removal, outcomes[removal.key], staying) if removal.changes else removal for removal in removals
-    )
+    probed = (apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
+    return tuple(_with_shown_diff(remover, removal) for removal in probed)
+
+
+def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
+    """Return `removal` with what may be shown of its diff. Only the text of a task without secrets is safe."""
+    if not removal.diff:
+        return removal
+    files, file = remover.project.secret_files, removal.key.id.file
+    files.add_recorded(remover.ledger, [removal.key.scope])
+    arguments = None
+    if removal.entry.may_show_text:
+        arguments = remover.ledger.arguments(removal.claim.arguments)
+    else:
+        files.add([file])
+    return replace(removal, diff=files.shown(removal.diff, Writer(arguments=arguments), [file]))
 
 
 def _staying_dependents(

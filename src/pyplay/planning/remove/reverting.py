@@ -25,6 +25,7 @@ from pyplay.planning.render.removals_document import orphans_document
 from pyplay.planning.render.removals_text import totals_text, write_removals
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
+from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.remembering import Remembering
@@ -99,6 +100,8 @@ def confirm(
     orphans = Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes))
     document = orphans_document(orphans, partial(mask_value, mask=project.secrets.mask), partial(diff_text, safe=str))
     write_removals(console.output, document)
+    if project.secret_files.has_hidden:
+        console.output.line(HOW_TO_REVEAL)
     console.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
     if left_changed := _left_changed(removals, operation):
         console.output.line(

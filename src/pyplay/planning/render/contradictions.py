@@ -11,15 +11,17 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.model import DIGESTS, Attributes
 from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
-from pyplay.report.former_secrets import FormerSecrets
+from pyplay.report.old_text import Writer
+from pyplay.report.secret_files import SecretFiles
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.resources.model import Resource
-    from pyplay.planning.model.steps import Call
+    from pyplay.planning.model.steps import Call, Step
     from pyplay.source.shapes import Result
+    from pyplay.templating.secrets import SecretTexts
 
 _MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines compared, lines shown, characters per line
 
@@ -74,24 +76,27 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
     return lines or [f"{approved.module}: the plan has {expected}, but the host needs {now}"]
 
 
-def edited_lines(planned: Sequence[Any], actual: Any, mask: Callable[[str], str]) -> list[str]:
+def edited_lines(step: Step, actual: Any, secrets: SecretTexts) -> list[str]:
     """Return diff lines that show how a file has changed since the plan.
 
-    `planned` holds the module's diffs from the plan, and `actual` those from the check during the apply.
+    `actual` holds the module's diffs from the check during the apply.
     """
     import difflib  # noqa: PLC0415  # rarely needed
 
-    actual_diffs = actual if is_list(actual) else [actual]
+    planned, actual_diffs = step.diffs, actual if is_list(actual) else [actual]
     # If the plan has no diff, the file already had the desired content then.
     texts_then = _texts(planned, "before") or _texts(actual_diffs, "after")
     texts_now = _texts(actual_diffs, "before")
     if len(texts_then) != 1 or len(texts_now) != 1:
         return []
-    former = FormerSecrets()  # where the task writes a secret, both versions may have one
-    for wanted in _texts([*planned, *actual_diffs], "after"):
-        former.learn(({"before": text, "after": wanted} for text in (*texts_then, *texts_now)), mask)
-    shown = former.hidden_in({"before": mask(texts_then[0]), "after": mask(texts_now[0])})
-    old, new = (shown[side].splitlines()[:_MAX_COMPARED] for side in ("before", "after"))
+    # Both versions come from the host, so of a file with secrets only what the task writes is safe.
+    files, task, written = SecretFiles(secrets), Writer(step.action, step.arguments), list[str]()
+    for diff in filter(is_map, (*planned, *actual_diffs)):
+        if files.covers(diff, [step.address]):
+            written += task.own_lines(*(str(diff.get(side, "")).split("\n") for side in ("before", "after")))
+    edit = {"before": texts_then[0], "after": texts_now[0]}
+    shown = files.shown(edit, Writer(arguments={"lines": written}), [step.address])
+    old, new = (secrets.mask(shown[side]).splitlines()[:_MAX_COMPARED] for side in ("before", "after"))
     lines = [f"  {line[:_WIDTH]}" for line in difflib.unified_diff(old, new, "in the plan", "now", n=0, lineterm="")]
     return lines if len(lines) <= _MAX_SHOWN else [*lines[:_MAX_SHOWN], "  … (a new plan shows the rest)"]
 

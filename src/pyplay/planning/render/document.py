@@ -20,11 +20,13 @@ from pyplay.planning.model.values import Pending
 from pyplay.planning.render.removals_document import orphans_document, removal_document
 from pyplay.planning.render.unknown_text import without_unknown_deletions
 from pyplay.playbook.action_table import traits_of
-from pyplay.report.former_secrets import FormerSecrets
+from pyplay.report.old_text import Writer
+from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.planning.model.replacements import Replacement
+    from pyplay.report.secret_files import SecretFiles
     from pyplay.source.shapes import ModuleOptions
 
 FORMAT_VERSION = 1
@@ -36,18 +38,18 @@ SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 
 
 def document_of(
-    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], *, brief: bool = False
+    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], files: SecretFiles, *, brief: bool = False
 ) -> dict[str, Any]:
     """Return the document of `plan`. Hosts with the same steps are listed together as one group.
 
-    `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. If `brief` is true,
-    the steps that are certain to change nothing are counted but not listed.
+    `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. `files` decides what
+    it may show. If `brief` is true, the steps that are certain to change nothing are counted but not listed.
     """
-    groups = _host_groups(plan, hide, diff_text, brief=brief)
+    groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files), brief=brief)
     return {
         "format_version": FORMAT_VERSION,
         "complete": plan.is_complete,
-        **_if_set(destroy=plan.destroys),
+        **_if_set(destroy=plan.destroys, hides_old_text=files.has_hidden),
         "has_work": plan.has_work,
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
@@ -63,7 +65,7 @@ def _if_set(**keys: Any) -> dict[str, Any]:
 
 
 def _host_groups(
-    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], *, brief: bool
+    plan: Plan, hide: Callable[[Any], Any], diffs: Mapping[int, str], *, brief: bool
 ) -> list[dict[str, Any]]:
     """Return a group for each set of hosts whose steps look the same."""
     # Equal entries get the same number. Hosts are then grouped by their numbers, without comparing whole entries.
@@ -72,7 +74,6 @@ def _host_groups(
     numbers_by_step: dict[int, int] = {}
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
     unreached = set(plan.unreached)
-    diffs = _diff_texts(plan, hide, diff_text)
     for name, host in plan.hosts.items():
         if name in unreached and not host.steps:
             continue
@@ -154,34 +155,25 @@ def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
     )
 
 
-def _diff_texts(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[int, str]:
+def _diff_texts(
+    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], files: SecretFiles
+) -> dict[int, str]:
     """Return the diffs to show, by the identity of their step."""
     steps = {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs and not step.private}
-    masked = {key: hide(diffs) for key, step in steps.items() if (diffs := _informative_diffs(step))}
-    former = former_secrets(plan, hide)
-    return {
-        key: diff_text([without_unknown_deletions(former.hidden_in(diff)) for diff in diffs])
-        for key, diffs in masked.items()
-    }
+    texts: dict[int, str] = {}
+    for key, step in steps.items():
+        writer = Writer(step.action, step.arguments)
+        if diffs := [files.shown(without_unknown_deletions(diff), writer) for diff in _informative_diffs(step)]:
+            texts[key] = diff_text(hide(diffs))
+    return texts
 
 
-def former_secrets(plan: Plan, mask: Callable[[str], str]) -> FormerSecrets:
-    """Return what neither the diffs of `plan` nor those of its apply may show."""
-    steps = {id(step): step for host in plan.hosts.values() for step in host.steps}.values()
-    # A task with `no_log` has no diff, so nothing tells which lines of its file are the secret ones.
-    private_files = {path for step in steps if step.private for path in _files_of(step)}
-    former = FormerSecrets()
-    for step in steps:
-        if not step.diffs:
-            continue
-        former.learn(step.diffs, mask)
-        if not private_files.isdisjoint(_files_of(step)):
-            former.hide_context(step.diffs, mask)
-    return former
-
-
-def _files_of(step: Step) -> set[str]:
-    return {resource.id.file for resource in (*step.resources, *step.preview) if resource.id.file}
+def without_diffs(document: Any) -> Any:
+    """Return a plan's document, or a part of it, without the contents of files."""
+    if is_map(document):
+        kept = (key for key in document if key != "hides_old_text")
+        return {key: "" if key == "diff" else without_diffs(document[key]) for key in kept}
+    return list(map(without_diffs, document)) if is_list(document) else document
 
 
 def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:

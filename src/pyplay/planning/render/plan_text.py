@@ -20,6 +20,7 @@ from pyplay.planning.render.folding import folded
 from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources, shown_totals
 from pyplay.planning.render.removals_text import diff_lines, host_names, removal_lines, totals_text, write_removals
 from pyplay.playbook.action_table import traits_of
+from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
 from pyplay.source.prefixes import short_name
 
@@ -78,6 +79,8 @@ class PlanText:
         legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used_signs}
         if legend:
             self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
+        if document.get("hides_old_text"):
+            self._output.line(HOW_TO_REVEAL)
         for line in (*_advice_lines(document), summary(document)):
             self._output.line(line)
 

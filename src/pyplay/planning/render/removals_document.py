@@ -21,7 +21,6 @@ if TYPE_CHECKING:
 
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
-_NO_DIFF = "(no diff: the text may hold a secret)"
 _OTHER_KEY = (
     "Some resources are kept because they were recorded with another key. Use that key (PYPLAY_KEY) to revert them.",
     "If it is lost, run `pyplay ledger adopt-key` and apply again; pyplay can then remove what it created.",
@@ -43,7 +42,7 @@ def orphans_document(
         if removal.diff and diff_text:
             # The lines around a part of a file may be another task's secret.
             context = {} if removal.key.kind == "path" else {"context": 0}
-            entry["diff"] = diff_text(hide(dict(removal.diff)), **context) if removal.entry.may_show_text else _NO_DIFF
+            entry["diff"] = diff_text(hide(dict(removal.diff)), **context)
         by_scope[removal.key.scope].append(entry)
     groups: dict[str, dict[str, Any]] = {}
     for scope, entries in by_scope.items():

@@ -1,0 +1,55 @@
+"""Find the files with secrets among those that a plan writes. Unlike a plain run, it can look ahead."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import SECRET_TEXT
+from pyplay.report.secret_files import HAD_SECRET, path_in
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.model.steps import Plan, Step
+    from pyplay.report.secret_files import SecretFiles
+
+
+def note_secret_files(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> None:
+    """Add to `files` those that get a secret in `plan`, and those that have had one according to `ledger`."""
+    if ledger is not None:
+        scopes = (step.scope or name for name, host in plan.hosts.items() for step in host.steps if step.diffs)
+        files.add_recorded(ledger, scopes)
+    for step in {id(step): step for host in plan.hosts.values() for step in host.steps}.values():
+        if step.private:
+            files.add(_names(step))
+        elif step.diffs:
+            _marked(step, files)
+        else:
+            files.add(resource.id.file for resource in step.resources if SECRET_TEXT in resource.secret)
+
+
+def with_secret_diffs_marked(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> Plan:
+    """Return `plan` with `HAD_SECRET` in the diffs of all such files. Hosts keep sharing equal steps."""
+    if not (steps := {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs}):
+        return plan
+    note_secret_files(plan, files, ledger)
+    marked = {key: _marked(step, files) for key, step in steps.items()}
+    hosts = {
+        name: replace(host, steps=tuple(marked.get(id(step), step) for step in host.steps))
+        for name, host in plan.hosts.items()
+    }
+    return replace(plan, hosts=hosts)
+
+
+def _marked(step: Step, files: SecretFiles) -> Step:
+    # Where a step writes several files, only the header of a diff says which one it is about.
+    is_one_file = sum(isinstance(diff.get("after"), str) for diff in step.diffs) == 1 and len(step.calls) <= 1
+    names = _names(step) if is_one_file else []
+    sources = [path for each in (*step.resources, *step.preview) if is_one_file for path in (*each.writes, *each.reads)]
+    diffs = tuple({**diff, HAD_SECRET: True} if files.covers(diff, names, sources) else diff for diff in step.diffs)
+    return step if diffs == step.diffs else replace(step, diffs=diffs)
+
+
+def _names(step: Step) -> list[str]:
+    names = [resource.id.file for resource in (*step.resources, *step.preview) if not resource.implied]
+    return names or [path_in(step.arguments or {})]

@@ -1,0 +1,120 @@
+"""Know the files that hold a secret or have held one, and decide what a diff may show. `old_text` has the rule.
+
+A file is known by several *names*, since a diff has only the path as its task spelled it: its paths, the digest of its
+content, or, for the likes of a crontab, the module that writes it.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.model import SECRET_TEXT
+from pyplay.ledger.resources.model import text_digest
+from pyplay.report.old_text import HIDDEN, OldText, Writer, without_removed_lines
+from pyplay.source.shapes import is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.templating.secrets import SecretTexts
+
+    Diff = Mapping[str, Any]
+
+HAD_SECRET = "_had_secret"  # noqa: S105  # a key
+"""The key with which a plan marks the diff of such a file, for its apply."""
+
+HOW_TO_REVEAL = "Old text of files with secrets is hidden. To see it on your own terminal, set PYPLAY_DIFF_REVEAL=1."
+
+
+class SecretFiles:
+    """The files of one command that get one of `secrets`, or have had a secret. With `reveals`, nothing is hidden.
+
+    Attributes:
+        covers_all: Every file counts, because the ledger could not be asked.
+        has_hidden: Whether a change was shown only in part, so that the output should say `HOW_TO_REVEAL`.
+        hidden_texts: The hashes of the sides that were not shown in full. A registered result may bring them back.
+        scopes_read: The machines about which the ledger has been asked.
+    """
+
+    def __init__(self, secrets: SecretTexts, *, reveals: bool = False) -> None:
+        self._secrets, self._reveals = secrets, reveals
+        self._names = set[str]()
+        self._layouts: dict[str, str] = {}  # by the digest of the content
+        self.hidden_texts = set[int]()
+        self.scopes_read = set[str]()
+        self.covers_all = self.has_hidden = False
+
+    def add(self, names: Iterable[str]) -> None:
+        """Note that the files with these `names` hold a secret."""
+        self._names.update(filter(None, names))
+
+    def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
+        """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
+        for scope in set(scopes) - self.scopes_read:
+            for entry in ledger.entries(scope).values():
+                if SECRET_TEXT not in entry.secret:
+                    continue
+                self.add([entry.key.id.file])
+                for claim in entry.claims:
+                    self.add([path_in(ledger.arguments(claim.arguments) or {})])
+                    if not entry.key.identity.startswith("/"):
+                        self.add([claim.action])
+                if entry.key.kind == "path" and isinstance(digest := (entry.attributes or {}).get("content"), str):
+                    self._layouts[digest] = entry.layout
+            self.scopes_read.add(scope)
+
+    def covers(self, diff: Diff, names: Collection[str] = (), related: Collection[str] = ()) -> bool:
+        """Whether `diff` is about such a file, which is then remembered.
+
+        `names` are further names of the file. It also counts if one of the `related` names does, such as its source.
+        """
+        texts = [text for side in ("before", "after") if isinstance(text := diff.get(side), str) and text]
+        header = str(diff.get("before_header", "")).removesuffix(" (content)")
+        own_names = {header, *names} - {"/dev/null"}
+        is_secret = texts and (
+            self.covers_all
+            or diff.get(HAD_SECRET)
+            or not self._names.isdisjoint((*own_names, *related))
+            or (self._layouts and not self._layouts.keys().isdisjoint(map(_digest, texts)))
+            or any(map(self._secrets.spans, texts))
+            or (self._secrets and "after" not in diff)  # the new content is binary or large, and may be a secret
+        )
+        if is_secret:
+            self.add(own_names)
+        return bool(is_secret)
+
+    def shown(self, diff: Diff, writer: Writer, names: Collection[str] = (), related: Collection[str] = ()) -> Diff:
+        """Return what may be shown of one unmasked `diff`. Like any value, the result is still to be masked."""
+        if self._reveals:
+            return diff
+        shown = dict(diff)
+        before, after, prepared = diff.get("before") or "", diff.get("after") or "", diff.get("prepared")
+        if not (isinstance(before, str) and isinstance(after, str)):
+            if before and self._secrets:
+                shown["before"] = self._without_replaced_values(before, after)
+        elif self.covers(diff, names, related) and (before or not writer.action):
+            old_text = OldText(before, after, self._secrets, writer, self._layouts.get(_digest(before), ""))
+            sides = zip(("before", "after"), old_text.sides(), strict=True)
+            shown |= {side: text for side, text in sides if diff.get(side)}
+            self.hidden_texts.update(map(hash, old_text.hidden_sides))
+            self.has_hidden |= bool(old_text.hidden_sides) and before != after
+        if isinstance(prepared, str) and self._secrets.spans(prepared):
+            shown["prepared"] = without_removed_lines(self._secrets.mask(prepared))
+        return shown
+
+    def _without_replaced_values(self, before: Any, after: Any) -> Any:
+        """Return the old side of a diff of data, without the values in whose place there is now a secret."""
+        if is_map(before) and is_map(after):
+            return {key: self._without_replaced_values(value, after.get(key)) for key, value in before.items()}
+        return HIDDEN if before != after and self._secrets.occur_in(after) else before
+
+
+def path_in(arguments: Mapping[str, Any]) -> str:
+    """Return the file that a task's arguments or its result name, or ""."""
+    path = arguments.get("dest") or arguments.get("path")
+    return path if isinstance(path, str) and not path.endswith("/") else ""
+
+
+def _digest(text: str) -> str:
+    return text_digest(text.encode(errors="replace").decode())  # a host may send lone surrogates
