@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
 
+_DATABASES = ("ledger_url", "history_url")
 _TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # only private directories are made there
 GROUP_PRECEDENCE = (
     *("all_inventory", "groups_inventory", "all_plugins_inventory", "all_plugins_play"),
@@ -708,6 +709,10 @@ class Settings:
         """Set the given values; the rest keep their defaults. Raises TypeError for an unknown setting."""
         if unknown := values.keys() - type(self).__annotations__.keys():
             raise TypeError(f"unknown settings: {', '.join(sorted(unknown))}")
+        for name in filter(values.get, _DATABASES):
+            from pyplay.config.connection_strings import as_url  # noqa: PLC0415  # keeps start-up fast
+
+            values[name] = as_url(values[name])
         self.__dict__.update({"origins": {}, **values})
 
     def __setattr__(self, name: str, value: object) -> None:
@@ -726,8 +731,7 @@ class Settings:
     def secret_texts(self) -> list[str]:
         """Return the values that output must not show. Of a database's places, only a URL can hold a login."""
         texts = {row.name: getattr(self, row.name) for row in SETTINGS if row.secret}
-        databases = ("ledger_url", "history_url")
-        return [text for name, text in texts.items() if text and (name not in databases or "://" in text)]
+        return [text for name, text in texts.items() if text and (name not in _DATABASES or "://" in text)]
 
 
 SETTINGS = tuple(row for row in vars(Settings).values() if isinstance(row, Setting))
