@@ -74,3 +74,14 @@ def test_a_plan_masks_what_a_secret_store_returns(pyplay) -> None:
         done = pyplay(*words.split())
         assert ("value=******** address" in done.out, "walnut" in done.out + done.err) == (True, False), done
     assert (pyplay.root / "out").read_text() == "value=walnut address"
+
+
+@pytest.mark.long
+def test_ansible_inventory_writes_vault_values_to_a_file_but_does_not_print_them(pyplay):
+    pyplay.write({"hosts": "web", "group_vars/all.yml": "word: sesame", "pw": "pw"})
+    pyplay.environ["ANSIBLE_VAULT_PASSWORD_FILE"] = "pw"
+    assert pyplay("vault", "encrypt", "group_vars/all.yml").code == 0
+    export = "ansible-inventory", "-i", "hosts", "--list"
+    assert '"word": "********"' in pyplay.called(*export).out
+    assert pyplay.called(*export, "--output", "export").code == 0
+    assert '"word": "sesame"' in (pyplay.root / "export").read_text()

@@ -78,6 +78,9 @@ def test_sops_variables_are_decrypted_and_masked(pyplay) -> None:
     assert (done.code, "sesame" in done.out) == (0, False), done.err
     assert (pyplay.root / "out").read_text() == "sesame-99 6"
     (pyplay.root / "out").unlink()
+    export = "-i", "web,", "--playbook-dir", ".", "--list"
+    assert '"password": "********"' in pyplay("inventory", *export, SOPS_AGE_KEY_FILE=str(key)).out
+    assert "sesame-99" in pyplay.called("ansible-inventory", *export, SOPS_AGE_KEY_FILE=str(key)).out
     assert pyplay("plan", "site.yml", "--out", "saved", SOPS_AGE_KEY_FILE=str(key)).code == 0
     with zipfile.ZipFile(pyplay.root / "saved") as plan:
         assert not any(b"sesame" in plan.read(name) for name in plan.namelist())

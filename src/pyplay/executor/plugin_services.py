@@ -76,11 +76,13 @@ class PluginServices:
         plugins.add_configured()
         return plugins
 
-    def vars_plugins(self, folders: Sequence[str] = ()) -> VarsPlugins:
+    def vars_plugins(self, folders: Sequence[str] = (), *, reveals: bool = False) -> VarsPlugins:
         """Start the vars plugins in `folders` and those that the settings enable. Raises AuthorError."""
         from pyplay.plugins.adapters.vars_plugins import VarsPlugins  # noqa: PLC0415  # few runs have any
 
-        return VarsPlugins(self.plugins, folders, self._settings, vault=self._vault, on_warning=self._warn)
+        return VarsPlugins(
+            self.plugins, folders, self._settings, vault=self._vault, on_warning=self._warn, reveals=reveals
+        )
 
     @cached_property
     def lookups(self) -> Mapping[str, Callable[..., Any]]:

@@ -215,7 +215,7 @@ class Project:
         folders = [*self.automatic_folders("vars"), *filter(inputs.is_dir, inventory_folders)]
         if not folders and all(short_name(name) == "host_group_vars" for name in self.settings.vars_plugins_enabled):
             return None
-        return self.installed.vars_plugins(folders)
+        return self.installed.vars_plugins(folders, reveals=self.caller.exports_variables)
 
     def automatic_folders(self, kind: str) -> list[str]:
         """Return the directories whose plugins of type `kind` run without being enabled.

@@ -104,6 +104,7 @@ class Caller:
 
     Attributes:
         core_form: It runs under one of Ansible's names, so messages have ansible-core's form.
+        exports_variables: Its output is variables for a program, so what vars plugins decrypt is not masked.
         warnings: Its own warnings, such as those about deprecated options.
         zygote: The process that will fork the workers, if it is already running.
         live: The output of commands is shown while they run.
@@ -113,6 +114,7 @@ class Caller:
     """
 
     core_form: bool = False
+    exports_variables: bool = False
     live: bool = False
     warnings: Sequence[Diagnostic] = ()
     zygote: Zygote | None = None

@@ -11,6 +11,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
@@ -41,7 +42,10 @@ def command(**params: Any) -> int:
     actions = [name for name in ("as_list", "host", "graph") if params[name]]
     if len(actions) != 1:
         raise OptionsError.of("no-action", "specify one of --list, --host NAME or --graph")
-    project, _ = open_project(o.request(params), o.caller(params))
+    # Programs read `ansible-inventory`, and cannot add --reveal. It masks only vault values, and not in a file.
+    exports = o.running_program().is_ansible and not params["graph"]
+    params["reveal"] |= exports and bool(params["output"])
+    project, _ = open_project(o.request(params), replace(o.caller(params), exports_variables=exports))
     if params["flush_cache"]:
         project.open_fact_cache()
     text = _format_inventory(project, params)

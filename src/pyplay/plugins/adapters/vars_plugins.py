@@ -143,13 +143,14 @@ class _PluginVars:
 class VarsPlugins:
     """The vars plugins of a run: those in the directories `folders`, and those that `vars_plugins_enabled` names.
 
-    Raises AuthorError if a plugin cannot be loaded.
+    With `reveals`, the values that they decrypt are no secrets. Raises AuthorError if a plugin cannot be loaded.
     """
 
     def __init__(
         self, plugins: UserPlugins, folders: Sequence[str], settings: Settings, *,
-        vault: VaultSecrets | None, on_warning: Callable[[Diagnostic], None],
+        vault: VaultSecrets | None, on_warning: Callable[[Diagnostic], None], reveals: bool = False,
     ) -> None:  # fmt: skip
+        self._reveals = reveals
         self._classes, self._display, self._settings = plugins.classes, plugins.plugin_env().display, settings
         self._vault, self._lock = vault, ForkSafeLock()
         # lowest precedence first; None stands for the built-in host_group_vars
@@ -221,7 +222,8 @@ class VarsPlugins:
     def _ask(self, plugin: _Plugin, directory: str, entity: Host | Group, inventory: Inventory) -> SourceMap:
         key = ("vars plugin", plugin.file.name, directory, type(entity).__name__, entity.name)
         values = inputs.constant(key, lambda: plugin.ask(directory, entity, inventory))
-        return SourceMap(_mark_secret(values) if plugin.file.name in _DECRYPTING else values, Origin(plugin.file.path))
+        is_secret = plugin.file.name in _DECRYPTING and not self._reveals
+        return SourceMap(_mark_secret(values) if is_secret else values, Origin(plugin.file.path))
 
     def _select_plugins(
         self, folders: Sequence[str], on_warning: Callable[[Diagnostic], None]
