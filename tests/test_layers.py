@@ -53,6 +53,7 @@ FROM_REMOTE = {
     "remote.module_utils.core_version",
     "remote.module_utils.fragments",
     "remote.module_utils.no_log",
+    "remote.module_utils.secret_names",
     "remote.module_utils.resources.kinds",
     "remote.module_utils.urls",
 }  # pure code that both sides share

@@ -11,6 +11,7 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.doc.files import DocFiles
 from pyplay.doc.text import plain_text
+from pyplay.remote.module_utils.secret_names import mentions_secret
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 
@@ -32,7 +33,6 @@ _KINDS = {
     "pathspec": SettingKind.PATHS,
     "pathlist": SettingKind.PATH_LIST,
 }
-_SECRET_WORDS = ("pass", "secret", "token", "key", "jwt")
 
 
 def plugin_options(kind: str, names: Sequence[str], settings: Settings, directory: str) -> Sequence[PluginOption]:
@@ -82,7 +82,7 @@ def _setting(name: str, declared: Mapping[str, Any]) -> Setting:
         ini=tuple(zip(_fields(declared.get("ini"), "section"), _fields(declared.get("ini"), "key"), strict=True)),
         variables=_fields(declared.get("vars"), "name"),
         own=False,
-        secret=bool(declared.get("secret")) or any(word in name for word in _SECRET_WORDS),
+        secret=bool(declared.get("secret")) or mentions_secret(name) or "key" in name,
     )
 
 

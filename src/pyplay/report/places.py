@@ -6,10 +6,11 @@ import re
 
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.secret_names import SECRET_WORD
 from pyplay.startup.dataclass import replace
 
 _BEFORE_CREDENTIAL = (
-    r"(?i)(?:(?<!update_)(?:pass(?:word|wd|phrase)|(?<![a-z])pass|secret|token|(?:api|access|secret|private)_?key)"
+    rf"(?i)(?:(?<!update_){SECRET_WORD}"
     r"""["']?(?:=|: {0,80}+)|--password |://[^/:@\s]{0,200}+:(?=[^/@\s]{1,200}+@))"""
     r"""(?!["']?\{\{ ?[\w.]{1,200}+ ?\}\}|$)"""  # a variable's name is not secret
 )

@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.config.settings import SETTINGS, Settings, load_settings
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.remote.module_utils.secret_names import may_be_secret
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Container, Mapping
 
 _PREFIXES = ("ANSIBLE_", "PYPLAY_")
-_MAY_BE_SECRET = re.compile(r"PASS|PW|TOKEN|SECRET|KEY|PIN\b|AUTH|CRED")
 _PASSWORD_IN_URL = re.compile(r"(://[^/@:]*):[^/]*(?=@)|\b\w*password=[^&\s]*")
 _URLS = ("executor", "ledger_url", "history_url")
 _OF_THE_TERMINAL = ("color_", "nocolor", "force_color", "progress", "editor", "pager", "diff_reveal")
@@ -118,7 +118,7 @@ def _configuring_variables() -> list[str]:
         name
         for name, value in os.environ.items()
         if name.startswith(_PREFIXES)
-        and not (name in secret or _MAY_BE_SECRET.search(name) or _PASSWORD_IN_URL.search(value))
+        and not (name in secret or may_be_secret(name) or _PASSWORD_IN_URL.search(value))
         and not any(word.upper() in name for word in _OF_THE_TERMINAL)
     ]
 

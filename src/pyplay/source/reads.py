@@ -23,6 +23,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.source.text import MarkedText, SourceList, SourceMap
 from pyplay.source.vault import VaultText
 from pyplay.startup.dataclass import dataclass
@@ -303,6 +304,4 @@ _SET_BY_NAME = {name: read.by for read in READS for name in read.names.split() i
 
 def is_credential(name: str) -> bool:
     """Whether the variable `name` holds a login credential. Plans do not record the lookups that produce one."""
-    return name.startswith("ansible_") and name.endswith(
-        ("_pass", "_password", "_passphrase", "_private_key", "_private_key_file", "_token")
-    )
+    return name.startswith("ansible_") and (names_secret(name) or name.endswith("_private_key_file"))

@@ -21,6 +21,7 @@ from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELEC
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Resource
+from pyplay.remote.module_utils.secret_names import may_hold_login
 from pyplay.report.old_text import layout_of
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
@@ -41,7 +42,6 @@ _DESCRIPTIVE_OPTIONS = frozenset({
     "shell", "enabled", "version", "_name",
 })  # fmt: skip
 _CONTENT_OPTIONS = ("checksum", "_size")  # they are computed from the content of a file
-_SECRET_NAME = re.compile(r"pass|secret|token|credential|(api|private|access)_?key|auth|header", re.IGNORECASE)
 _CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
 _CREDENTIALS_TO_LINE_END = re.compile(f"(?:{_CREDENTIALS.pattern}).*")
 _MAX_LAYOUT_CHARS = 1 << 17  # a larger file has no diff, by default
@@ -74,7 +74,9 @@ class Secrecy:
         the file content sent with the call. It is either rendered bytes, or the path of a file that is copied
         unchanged.
         """
-        secret_names = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
+        secret_names = [
+            name for name in call.args if name in (declared or ()) or may_hold_login(name) or "header" in name
+        ]
         encrypted = tuple(
             name
             for name, value in portable_arguments(call.args).items()

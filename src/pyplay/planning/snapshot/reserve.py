@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 from pyplay.planning.model.snapshot import CONTENT, records_of
 from pyplay.planning.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
 from pyplay.playbook.action_table import traits_of
+from pyplay.remote.module_utils.secret_names import SECRET_WORD
 from pyplay.source import inputs
 from pyplay.templating.lookups.search import candidates
 
@@ -32,7 +33,7 @@ _FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host
             "templates", "files")  # fmt: skip
 _SUFFIXES = (".yml", ".yaml", ".j2")
 _ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
-_NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}(?:pass|private_key|token)")
+_NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
 
 class Reserve:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import io
 import json
-import re
 from functools import partial
 from html import escape
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -21,6 +20,7 @@ from pyplay.plugins.network.importing import PrivateImporter
 from pyplay.plugins.network.modules import run_module
 from pyplay.plugins.network.probing import OUTSIDE_SESSION, READERS, Probe
 from pyplay.plugins.network.session import Session, TaskOptions
+from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.shipping.sanitizer import add_deprecators
 from pyplay.source.blocking import refuse_ahead
@@ -43,7 +43,6 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-_SECRET_OPTION = re.compile(r"(pass|password|passphrase|token|session_key)$")
 _STOPPED = "the module was stopped before a request that it may not send"
 
 
@@ -78,7 +77,7 @@ class Device:
         self.key = replace(route, kind=file.name), context.network_os, values.get("use_ssl")
         self._options = TaskOptions((self._request.owner, self._request.task.id), context, values)
         self._secrets = self._request.templar.environment.secrets
-        secret = [value for name, value in values.items() if _SECRET_OPTION.search(name)]
+        secret = [value for name, value in values.items() if names_secret(name)]
         for value in (route.password, route.passphrase, route.private_key, become and become.password, *secret):
             for text in value.values() if is_map(value) else (value,):
                 if isinstance(text, str) and text and text not in self._secrets:

@@ -4,7 +4,6 @@ import base64
 import gzip
 import http.client
 import os
-import re
 import socket
 import ssl
 import tempfile
@@ -12,17 +11,13 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from pyplay.remote.module_utils import phrases, scratch
+from pyplay.remote.module_utils import phrases, scratch, secret_names
 
 MAX_BODY_BYTES = 1 << 27
 """The most bytes of a response to hold in memory. A module may run on the controller and ask an untrusted host."""
 TOO_LARGE = "the response has more than %d MiB" % (MAX_BODY_BYTES >> 20)
 _BLOCK_BYTES = 1 << 18
 _PORTS = {"http": 80, "https": 443}
-# Besides the standard headers, these match those of APIs, such as PRIVATE-TOKEN, X-Api-Key and X-JFrog-Art-Api.
-_CREDENTIAL_HEADER = re.compile(
-    r"auth|cookie|token|secret|passw|(?:api|access|subscription)[-_]?key|-api$", re.IGNORECASE
-)
 
 
 class RequestFailed(Exception):
@@ -108,7 +103,7 @@ def request_of(args: dict, url: object = None, headers: object = None, **more: o
     """
     if url and not may_share_credentials(args["url"], url):
         args = dict(args, url_username=None, url_password=None)
-        headers = {name: value for name, value in (headers or {}).items() if not _CREDENTIAL_HEADER.search(name)}
+        headers = {name: value for name, value in (headers or {}).items() if not secret_names.may_hold_login(name)}
     return Request(
         url or args["url"],
         headers=headers,
@@ -133,7 +128,7 @@ def drop_credentials(redirected: urllib.request.Request, source: str) -> None:
     """Remove the credentials from a request to which the URL `source` has redirected, if it has another origin."""
     if not may_share_credentials(source, redirected.full_url):
         for name in list(redirected.headers):
-            if _CREDENTIAL_HEADER.search(name):
+            if secret_names.may_hold_login(name):
                 redirected.remove_header(name)
 
 

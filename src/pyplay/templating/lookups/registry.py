@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pyplay.remote.module_utils.secret_names import mentions_secret
 from pyplay.templating.late import LateFunctions
 
 LOOKUPS = LateFunctions(
@@ -47,19 +48,7 @@ REARRANGING = frozenset(
 )
 """Lookups that pass values on unchanged. For any other lookup, a secret argument makes the result secret, too."""
 
-_SECRET_WORDS = (
-    "vault",
-    "secret",
-    "pass",
-    "cred",
-    "token",
-    "keyring",
-    "bitwarden",
-    "conjur",
-    "cyberark",
-    "sops",
-    "keeper",
-)
+_PRODUCTS = ("vault", "keyring", "bitwarden", "conjur", "cyberark", "sops", "keeper")
 _SECRET_STORES = frozenset({
     "akeyless", "aws_ssm", "chef_databag", "doppler", "dsv", "gcp_parameter_manager", "infisical", "openbao",
     "revbitspss", "ssm_parameter", "tss",
@@ -68,4 +57,5 @@ _SECRET_STORES = frozenset({
 
 def is_secret_store(name: str) -> bool:
     """Whether the lookup `name` reads a store of secrets. Plugins do not declare that, so their name must tell."""
-    return any(word in name for word in _SECRET_WORDS) or not _SECRET_STORES.isdisjoint(name.split("."))
+    is_product = any(word in name for word in _PRODUCTS) or not _SECRET_STORES.isdisjoint(name.split("."))
+    return is_product or mentions_secret(name)
