@@ -47,4 +47,4 @@ def provide_event_loops() -> None:
             else:
                 state[Policy] = loop
 
-    asyncio.set_event_loop_policy(Policy())
+    asyncio.set_event_loop_policy(Policy())  # pyright: ignore[reportDeprecated]  # only from 3.14 on

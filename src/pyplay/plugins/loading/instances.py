@@ -65,19 +65,21 @@ class Instance:
 
     def _watch(self, value: Any) -> Iterable[Any]:
         """Note the present state of `value`, and return the objects that it holds."""
-        kind = cast("type", type(value))
+        kind = type(cast("object", value))
         if issubclass(kind, _CONSTANTS):
             return ()
         if issubclass(kind, type):
-            return self._note(vars(value), dict(vars(value))).values() if value.__module__ == self._name else ()
+            return (
+                self._note(members := value.__dict__, dict(members)).values() if value.__module__ == self._name else ()
+            )
         if kind is FunctionType:
             if value.__module__ != self._name and "<locals>" not in value.__qualname__:
                 return ()
-            return vars(value), value.__defaults__, value.__kwdefaults__, value.__closure__
+            return value.__dict__, value.__defaults__, value.__kwdefaults__, value.__closure__
         if kind is dict:
             return self._note(value, dict(value)).values()
         if kind in (list, set):
-            return self._note(value, kind(value))
+            return self._note(value, value.copy())
         if kind is CellType:
             held = gc.get_referents(value)
             self._note(value, CellType(*held))
@@ -85,7 +87,7 @@ class Instance:
         if kind in _HOLDERS:
             return gc.get_referents(value)
         if kind.__module__ == self._name and kind.__base__ is object and hasattr(value, "__dict__"):
-            return vars(value), kind
+            return value.__dict__, kind
         if not f"{kind.__module__}.".startswith(_SHARED_PACKAGES):
             self._is_comparable = False
         return ()
