@@ -4,9 +4,8 @@ import email.utils
 import os
 import re
 import time
-import urllib.parse
 
-from pyplay.remote.module_utils import files, foresight, phrases, urls
+from pyplay.remote.module_utils import download_names, files, foresight, phrases, urls
 
 TRAITS = {
     "makes": ("dest",),
@@ -135,31 +134,21 @@ def listed_checksum(module, url):
     except (urls.RequestFailed, OSError) as error:
         module.fail("cannot fetch the checksums %s: %s" % (url, error))
     check_tmp_dest(module)
-    name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(module.args["url"]).path))
+    name = download_names.as_written(module.args["url"])
+    names = (name, download_names.decoded(module.args["url"]))
     bare_digests = []
     for line in text.splitlines():
         bsd_match = re.match(r"[\w-]+ ?\((.+)\) ?= ?([0-9a-fA-F]+)$", line.strip())
-        if bsd_match and os.path.basename(bsd_match.group(1)) == name:
+        if bsd_match and os.path.basename(bsd_match.group(1)) in names:
             return bsd_match.group(2)
         words = line.split()
         if len(words) == 1:
             bare_digests.append(words[0])
-        elif len(words) > 1 and os.path.basename(words[-1].lstrip("*")) == name:
+        elif len(words) > 1 and os.path.basename(words[-1].lstrip("*")) in names:
             return words[0]
     if len(bare_digests) == 1:
         return bare_digests[0]
     return module.fail("no checksum for %s was found in %s" % (name, url))
-
-
-def file_name(url, headers):
-    """Return the file name to use if `dest` is a directory: from Content-Disposition, or else from the URL."""
-    disposition = headers.get("Content-Disposition") if headers is not None else None
-    if disposition:
-        match = re.search(r'filename="?([^";]+)"?', disposition)
-        if match:
-            return os.path.basename(match.group(1).strip())
-    name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(url).path))
-    return name or "index.html"
 
 
 def finish_with_attributes(module, result, dest):
@@ -222,7 +211,8 @@ def fetch(module, result, request, expected, start):
         status = getattr(response, "status", None)
         result["status_code"] = status
         if os.path.isdir(dest):
-            dest = os.path.join(dest, file_name(response.geturl(), response.headers))
+            name = download_names.offered(response.headers) or download_names.as_written(response.geturl())
+            dest = os.path.join(dest, name)
             result["dest"] = dest
         if os.path.isdir(dest):
             fail(module, result, "%s is a directory" % dest)

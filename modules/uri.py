@@ -10,7 +10,7 @@ import urllib.parse
 import urllib.request
 from email.utils import formatdate
 
-from pyplay.remote.module_utils import channel, files, forms, phrases, urls
+from pyplay.remote.module_utils import channel, download_names, files, forms, phrases, urls
 
 DEPRECATED_FOLLOW_VALUES = {"yes": "all", "no": "none"}
 OPTIONS = {
@@ -171,8 +171,7 @@ def store(module, data, rest, response, status):
     args = module.args
     path = args["dest"]
     if os.path.isdir(path):
-        name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(response.geturl()).path))
-        path = os.path.join(path, name or "index.html")
+        path = os.path.join(path, download_names.offered(response.headers) or download_names.decoded(response.geturl()))
     wanted = files.WantedAttributes.from_args(args)
     if len(data) > urls.MAX_BODY_BYTES:
         if store_blocks(path, itertools.chain([data], rest), wanted):

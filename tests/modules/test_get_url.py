@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import hashlib
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
 from typing import TYPE_CHECKING
 
 import pytest
@@ -31,3 +33,26 @@ def test_result_keys_of_get_url(module: RunModule, tmp_path: Path, site: str) ->
     assert module("get_url", url=f"{site}/list", dest=tmp_path / "t")["src"] == f"{site}/list"
     failure = module("get_url", url="http://127.0.0.1:1/", dest=tmp_path / "t")
     assert (failure["failed"], failure["size"], "refused" in failure["response"]) == (True, 9, True)
+
+
+@pytest.mark.parametrize(
+    ("name", "path", "disposition", "saved"),
+    [
+        ("get_url", "a%2Bb;c?d=e", "inline", "a%2Bb;c"),
+        ("get_url", "a/", 'attachment; filename="d/"', "index.html"),
+        ("get_url", "a", 'attachment; FILENAME="../x;y%20"', "x;y%20"),
+        ("get_url", "a", "attachment; filename*=UTF-8''b%20c", "b c"),
+        ("uri", "a%2Bb;c?d=e", "inline", "a+b"),
+        ("uri", "a/", "inline", "a"),
+        ("uri", "a", "attachment; filename=b", "b"),
+    ],
+)
+def test_the_name_of_a_download_into_a_directory(module, tmp_path, name, path, disposition, saved):
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.wfile.write(f"HTTP/1.0 200 OK\r\nContent-Disposition: {disposition}\r\n\r\ndata".encode())
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        Thread(target=server.handle_request, daemon=True).start()
+        module(name, url=f"http://127.0.0.1:{server.server_port}/{path}", dest=tmp_path, use_proxy=False)
+    assert (tmp_path / saved).read_text() == "data"
