@@ -68,7 +68,20 @@ def _run(program: Program, argv: list[str]) -> int:
 
 def _is_command(word: str) -> bool:
     """Whether the first word is a command. `pyplay status` ran a playbook of that name before there was the command."""
-    return word in COMMANDS and not (word == "status" and os.path.isfile(word))  # noqa: PTH113  # str paths
+    return word in COMMANDS and not (word == "status" and os.path.isfile(word) and _is_playbook(word))  # noqa: PTH113  # str paths
+
+
+def _is_playbook(path: str) -> bool:
+    """Whether a file is encrypted or starts as a list. A mistake further down is for the run to report."""
+    from pyplay.source.decoding import decode  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.source.inputs import read_bytes  # noqa: PLC0415
+
+    try:
+        lines = map(str.strip, decode(read_bytes(path), path).splitlines())
+    except (OSError, AuthorError):
+        return False
+    first = next((line for line in lines if line and not line.startswith(("#", "%"))), "")
+    return first.startswith(("-", "[", "$ANSIBLE_VAULT"))
 
 
 def _check_misspelling(word: str) -> None:
