@@ -148,3 +148,22 @@ def test_what_syntax_check_refuses_stands_in_the_way(pyplay, play):
     pyplay.write({"site.yml": f"- {play}"})
     assert pyplay("--syntax-check", "-i", "one,", "site.yml").code == 4
     assert pyplay("doctor", "-i", "one,", "site.yml").code == 1
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["{{ role_path }}/tasks/on-a.yml", "{{ role_path }}/tasks/on-{{ os }}.yml", "{{ playbook_dir ~ '/on-a.yml' }}"],
+)
+def test_includes_are_followed_below_the_role_and_the_playbook(pyplay, name):
+    unsafe = "{{ lookup('pipe', 'touch ' ~ playbook_dir ~ '/ran') }}"
+    pyplay.write(dict.fromkeys(["on-a.yml", "roles/r/tasks/on-a.yml"], "- no.such.thing:"))
+    pyplay.write({"roles/r/tasks/main.yml": f'- include_tasks: "{name}"\n- include_tasks: "{unsafe}"'})
+    pyplay.write({"site.yml": "- {hosts: all, roles: [r]}"})
+    assert "pyplay install no.such" in pyplay("doctor", "-i", "one,", "site.yml").out
+    assert not (pyplay.root / "ran").exists()
+
+
+def test_a_check_of_the_version_leads_to_the_setting(pyplay):
+    pyplay.write({"site.yml": "- {hosts: all, tasks: [assert: {that: ansible_version.minor < 20}]}"})
+    assert "compatible_version" in section(pyplay("doctor", "-i", "one,", "site.yml"), "Warnings")
+    assert not section(pyplay("doctor", "-i", "one,", "site.yml", PYPLAY_COMPATIBLE_VERSION="2.19.0"), "Warnings")

@@ -116,7 +116,7 @@ class Collection:
             f"Collection {self.name} does not support Ansible version {version}: {text}",
             Origin(path),
             severity=Severity.WARNING,
-            help="install a compatible version, or set collections_on_ansible_version_mismatch to ignore",
+            help="install a compatible version, or set compatible_version or collections_on_ansible_version_mismatch",
         )
 
     def routes(self, kind: str) -> Mapping[str, Any]:

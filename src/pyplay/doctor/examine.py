@@ -20,6 +20,7 @@ from pyplay.doctor.portable import PortableCheck
 from pyplay.doctor.progress import Progress
 from pyplay.engine.render import comma_joined, flattened
 from pyplay.engine.strategy.registry import find_strategy
+from pyplay.graph.expressions import analyze_text
 from pyplay.graph.variables import templates_in
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
@@ -48,6 +49,10 @@ if TYPE_CHECKING:
 
 _INVENTORY_PLUGIN = re.compile(r"""(?m)^plugin: *["']?([\w.]+)""")
 _ROUTE_CODES = ("connection-unknown", "unsupported-plugin")  # `PluginCheck` reports these for all hosts and tasks
+_PLACE_VARIABLES = frozenset({
+    "ansible_collection_name", "ansible_parent_role_names", "ansible_parent_role_paths", "ansible_role_name",
+    "playbook_dir", "role_name", "role_path",
+})  # fmt: skip
 _ROUTE_VARIABLES = {"connection": "ansible_connection", "become": "ansible_become_method"}
 
 
@@ -236,8 +241,8 @@ class _Examination(Reachable):
         folders = [path for base in search_path(play, task) for path in (f"{base}/templates", base)]
         self._folders.update(dict.fromkeys(folders))
         if short_name(task.resolved_action) == "template":
-            source = str(task.args.get("src", ""))
-            paths = [] if has_template(source) else files_like(source, folders)
+            source = self._known(task.args.get("src"), task)
+            paths = [] if source is None else files_like(str(source), folders)
             if any(key.endswith("_string") for key in task.args):  # it has other delimiters
                 self._checked.update(paths)
             for path in paths:
@@ -280,6 +285,14 @@ class _Examination(Reachable):
             file = self._project.search.find(task.action, roles=roles, collections=task.collections)
             if not file.builtin:
                 self._plugins.libraries(f"the module {task.action}", file.place, task.origin, certain=certain)
+
+    def text(self, template: str, task: Task) -> str | None:
+        """Render a template that reads only where its task stands. Any other variable may differ in a run."""
+        project = self._project
+        if _PLACE_VARIABLES.issuperset(analyze_text(project.environment.jinja, template).names):
+            with suppress(AuthorError):
+                return str(project.services.render(template, project.loader.plays[task.play_id], task))
+        return None
 
     def stopped(self, include: Task, error: AuthorError | None, *, certain: bool) -> None:
         if error is None:

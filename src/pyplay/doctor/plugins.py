@@ -40,6 +40,7 @@ class _Uses(NamedTuple):
 
     calls: Sequence[tuple[str, str, bool]]
     depends_on_set_order: bool
+    reads_version: bool
 
 
 class PluginCheck:
@@ -132,6 +133,11 @@ class PluginCheck:
             uses = self._templates[text, bare] = _uses_of(tree)
         if uses.depends_on_set_order:
             self._findings.add("difference", DIFFERENCES["set_order"], place)
+        settings = self._project.settings
+        if uses.reads_version and "compatible_version" not in settings.origins:
+            message = f"the project reads ansible_version, which is {settings.compatible_version} under pyplay"
+            hint = "if it refuses that version, set compatible_version (PYPLAY_COMPATIBLE_VERSION) to one it accepts"
+            self._findings.add("warning", message, place, hint)
         for kind, name, is_certain in uses.calls:
             self.function(kind, name, place, certain=certain and is_certain)
 
@@ -197,4 +203,5 @@ def _uses_of(tree: nodes.Node) -> _Uses:
     filters = [node for node in found if isinstance(node, nodes.Filter)]
     sorted_inputs = [node.node for node in filters if node.name in ("sort", "length", "count")]
     unsorted_sets = (node for node in filters if short_name(node.name) in SET_FILTERS and node not in sorted_inputs)
-    return _Uses(list(dict.fromkeys(calls)), any(unsorted_sets))
+    reads_version = any(node.name == "ansible_version" for node in tree.find_all(nodes.Name))
+    return _Uses(list(dict.fromkeys(calls)), any(unsorted_sets), reads_version)

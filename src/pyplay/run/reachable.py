@@ -71,7 +71,7 @@ class Reachable(Visitor, ABC):
         raw = task.args.get("_raw_params") or task.args.get("file")
         name = self._known(raw, task)
         folders = [path.removesuffix("/x") for path in self._loader.searched_tasks("x", task)]
-        names = [str(name)] if name is not None else list(filter(self._holds_tasks, files_like(str(raw), folders)))
+        names = [str(name)] if name is not None else self._candidates(str(raw), task, folders)
         if not names:
             self.stopped(task, None, certain=position.certain)
         position = position._replace(certain=position.certain and name is not None)
@@ -82,6 +82,11 @@ class Reachable(Visitor, ABC):
                 self.stopped(task, error, certain=position.certain)
             else:
                 yield from self.walk(blocks, position)
+
+    def _candidates(self, template: str, task: Task, folders: list[str]) -> list[str]:
+        """Return the files of tasks that `template` may name, given those of its expressions that are known."""
+        name = _TEMPLATE.sub(lambda match: self.text(Trusted(match[0], task.origin), task) or match[0], template)
+        return list(filter(self._holds_tasks, files_like(name, folders)))
 
     def _holds_tasks(self, path: str) -> bool:
         """Whether a file that a templated name matches is a list of tasks, rather than a playbook or variables."""
