@@ -71,7 +71,11 @@ def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
         directories = search_directories(call.templar.search_path, call.templar.basedir, "files")
         patterns = [os.path.join(directory, pattern) for directory in directories]
         inputs.read_ahead("glob", *patterns)
-        paths.extend(next((files for each in patterns if (files := matching_files(each))), list[str]()))
+        matches = next((files for each in patterns if (files := matching_files(each))), list[str]())
+        if not matches and not any(inputs.is_dir(each.rpartition("/")[0] or "/") for each in patterns):
+            message = f"lookup 'fileglob' finds nothing, because the directory of {short_repr(pattern)} does not exist"
+            call.on_warning(Diagnostic("missing-file", message, severity=Severity.WARNING))
+        paths += matches
     return paths
 
 

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import inputs
-from pyplay.templating.filters.collections import flatten
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, flatten_once, warn_unknown
@@ -67,14 +66,16 @@ def _lists(terms: Any, lookup: str) -> list[list[Any]]:
 
 
 def nested(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
-    """Return every combination of one item of each list; items that are lists are flattened."""
+    """Return every combination of one item of each list; items that are lists are flattened by two levels."""
     warn_unknown(unknown, "nested", call)
     lists = _lists(terms, "nested")
     try:
         check_combinations(math.prod(map(len, lists)))
     except TooLargeError as error:
         raise LookupFailed(f"lookup 'nested': {error}", help=error.help) from error
-    return [flatten(row, skip_nulls=False) for row in itertools.product(*lists)]
+    if len(lists) == 1:  # each item is a row by itself, even a text or a mapping (observed with ansible-core 2.22)
+        return [flatten_once([*item] if isinstance(item, Iterable) else [item]) for item in lists[0]]
+    return [flatten_once(flatten_once(row)) for row in itertools.product(*lists)]
 
 
 def together(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:

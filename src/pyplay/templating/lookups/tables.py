@@ -10,10 +10,12 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.encodings import encoding_of
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.decoding import BOM, decode, stray_bytes
+from pyplay.source.splitter import unquote
 from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.lookups.base import LookupFailed
-from pyplay.templating.lookups.options import as_terms, boolean, integer, split_term, warn_unknown
+from pyplay.templating.lookups.options import as_terms, boolean, check_known, integer, split_term, text, warn_unknown
 
 if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
@@ -33,7 +35,7 @@ def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
 
     Columns count from 0. The other options are `file` (ansible.csv), `delimiter` (TAB) and `encoding` (utf-8). If no
     row matches, the result is `default`, or nothing if that is not given. Options may also be written in the term:
-    `'key file=x.csv delimiter=,'`.
+    `'key file=x.csv delimiter=,'`. They then hold for the later terms too.
     """
     warn_unknown(options.keys() - _CSV_OPTIONS.keys(), "csvfile", call)
     base = {**_CSV_OPTIONS, **{name: value for name, value in options.items() if name in _CSV_OPTIONS}}
@@ -45,7 +47,8 @@ def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
         key, term_options = split_term(term, "csvfile", _CSV_OPTIONS)
         if not key:
             raise LookupFailed("lookup 'csvfile': a term has no key to look for")
-        value = _cell(key, {**base, **term_options}, call)
+        base |= term_options
+        value = _cell(key, base, call)
         if value is not None:
             values.extend(value if is_listlike(value) else [value])
     return values
@@ -61,7 +64,24 @@ def _cell(key: str, options: dict[str, Any], call: LookupCall) -> Any:
                 return _column(row, col)
     except (csv.Error, TypeError) as error:
         raise LookupFailed(f"lookup 'csvfile': {options['file']}: {error}") from error
+    except LookupFailed:
+        _check_delimiter(contents, key, delimiter, options["file"], call)
+        raise
+    _check_delimiter(contents, key, delimiter, options["file"], call)
     return options["default"]
+
+
+def _check_delimiter(contents: str, key: str, delimiter: str, name: str, call: LookupCall) -> None:
+    """Warn if another delimiter fits the file, in which `key` was not found, better than `delimiter`."""
+    lines = contents.splitlines()
+    best = max(
+        (delimiter, *",;\t|"),
+        key=lambda mark: (sum(mark in line for line in lines), any(line.startswith(key + mark) for line in lines)),
+    )
+    if best != delimiter:
+        used, likely = (mark.replace("\t", "TAB") for mark in (delimiter, best))
+        message = f"lookup 'csvfile' reads {name} with the delimiter '{used}', but the file seems to use '{likely}'"
+        call.on_warning(Diagnostic("csv-delimiter", message, help=f"add delimiter={likely}", severity=Severity.WARNING))
 
 
 def _column(row: list[str], number: int) -> str:
@@ -80,15 +100,15 @@ def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
     try:
         if codecs.lookup(encoding).name != "utf-8" and encoding_of(data) != "utf-8-sig":
             return data.decode(encoding).removeprefix(BOM)
-        text = decode(data, path, keep_line_ends=lookup == "csvfile")
+        contents = decode(data, path, keep_line_ends=lookup == "csvfile")
     except (LookupError, UnicodeDecodeError) as error:
         raise LookupFailed(
             f"lookup '{lookup}': {name}: {error}", help="specify its encoding with the encoding option"
         ) from error
-    for stray in stray_bytes(text, name, comment=r"^\s*[#;]" if lookup == "ini" else None):
+    for stray in stray_bytes(contents, name, comment=r"^\s*[#;]" if lookup == "ini" else None):
         message = f"lookup '{lookup}': {stray.origin}: {stray.message} ({stray.label})"
         raise LookupFailed(message, help="save it as UTF-8, or specify its encoding with the encoding option")
-    return text
+    return contents
 
 
 def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
@@ -97,7 +117,8 @@ def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     `file` (ansible.ini) and `section` (global) say where to look. `type=properties` reads Java properties, which have
     no sections. `re` treats keys as regular expressions and returns all matches. The options `case_sensitive`,
     `allow_no_value` (keys without `=`), `interpolation` (`%(key)s`) and `encoding` control how the file is parsed.
-    Options may be written in the term: `'key section=x file=y.ini'`.
+    Options may be written in the term: `'key section=x file=y.ini'`. Their values may contain spaces, and hold for
+    the later terms too.
     """
     if "allow_none" in options:
         options["allow_no_value"] = options.pop("allow_none")
@@ -105,17 +126,34 @@ def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     base = {**_INI_OPTIONS, **{name: value for name, value in options.items() if name in _INI_OPTIONS}}
     values: list[Any] = []
     for term in as_terms(terms):
-        key, term_options = split_term(term, "ini", {**_INI_OPTIONS, "allow_none": None})
+        key, term_options = _split_ini_term(text(term, "ini"))
         if "allow_none" in term_options:
             term_options["allow_no_value"] = term_options.pop("allow_none")
-        values.extend(_values(key, {**base, **term_options}, call))
+        base |= term_options
+        values.extend(_values(key, base, call))
     return values
+
+
+def _split_ini_term(term: str) -> tuple[str, dict[str, Any]]:
+    """Split a term into its key and its options. A value runs up to the next `name=`, and has no escapes.
+
+    Source: observed with ansible-core 2.22. It keeps all quotes, so we drop only those on which it would fail.
+    """
+    valid_options = {**_INI_OPTIONS, "allow_none": None}
+    key, *assignments = re.split(r" (?=[^ =]*=)", " ".join(term.split()))
+    if "=" in key or not assignments:
+        return split_term(term, "ini", valid_options)
+    options = dict(assignment.split("=", 1) for assignment in assignments)
+    check_known(options, "ini", valid_options)
+    return key, {name: value if name in ("default", "section") else unquote(value) for name, value in options.items()}
 
 
 def _values(key: str, options: dict[str, Any], call: LookupCall) -> list[Any]:
     parser, section = _parse_ini(options, call), str(options["section"])
     if options["type"] == "properties":
         section = _PROPERTIES
+    elif not parser.has_section(section):
+        section = unquote(section)
     try:
         if boolean(options["re"], "ini", "re"):
             pattern = re.compile(key)
