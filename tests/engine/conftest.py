@@ -249,6 +249,9 @@ class PlainTemplar:
     def with_vars(self, extra: Any) -> PlainTemplar:
         return self
 
+    with_scope = for_vars_file = with_vars
+    scope = property(lambda self: self)
+
 
 class PlainVariables:
     def templar(

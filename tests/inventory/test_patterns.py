@@ -57,7 +57,7 @@ def names(pattern: str | list[str], limit: str | None = None, warnings: list[Dia
     [
         ("all", "hx 2001:db8::1 z1 he1 hd1 hc1 hc2 hd2"),
         ("*", "hx 2001:db8::1 z1 he1 hd1 hc1 hc2 hd2"),
-        ("", "hx 2001:db8::1 z1 he1 hd1 hc1 hc2 hd2"),
+        ("", ""),
         ("a", "hc1 hc2 hd2 hd1"),
         ("d:c", "hd2 hd1 hc2 hc1"),
         ("h*", "hc1 hc2 hd2 hd1 he1 hx"),

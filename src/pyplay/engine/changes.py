@@ -61,11 +61,11 @@ class InventoryChanges:
         _store_outcome(values, outcome)
         return replace(item, result=values)
 
-    def take(self, result: TaskResult, hosts: Sequence[str]) -> TaskResult:
+    def take(self, result: TaskResult) -> TaskResult:
         """Apply the changes that a task requests, and return its updated result.
 
-        `hosts` are the hosts that the result applies to. There is more than one only under `run_once`. Requests that
-        `take_item` has already applied are not applied again.
+        Requests that `take_item` has already applied are not applied again. Under `run_once`, too, `group_by` groups
+        only the host that ran it (observed with ansible-core 2.22).
         """
         if not self._item_outcomes and not result.add_hosts and not result.add_groups:
             return result
@@ -74,14 +74,8 @@ class InventoryChanges:
         for index, call in enumerate(result.add_hosts):
             outcomes[index] = _try_change(self.add_host, call) if outcomes[index] is None else outcomes[index]
         for index, call in enumerate(result.add_groups, len(result.add_hosts)):
-            pending_hosts = hosts if outcomes[index] is None else hosts[1:]
-            host_outcomes = [
-                outcomes[index] or False,
-                *(_try_change(self.add_group, host, call) for host in pending_hosts),
-            ]
-            outcomes[index] = next(
-                (outcome for outcome in host_outcomes if isinstance(outcome, str)), any(host_outcomes)
-            )
+            if outcomes[index] is None:
+                outcomes[index] = _try_change(self.add_group, result.host, call)
         return _with_outcomes(result, [outcome or False for outcome in outcomes]) if outcomes else result
 
     def add_host(self, call: Mapping[str, Any]) -> bool:

@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.events import PlayOutcome, PlayStart
-from pyplay.diagnostics.errors import AuthorError, TemplateError
+from pyplay.diagnostics.errors import AuthorError, PlaybookError, TemplateError
 from pyplay.engine import gather
 from pyplay.engine.batch import Batch
 from pyplay.engine.batches import batches, order_hosts
@@ -17,7 +17,7 @@ from pyplay.engine.render import Renderer, comma_joined, flattened
 from pyplay.engine.selection import force_handlers, select
 from pyplay.engine.strategy.registry import find_strategy
 from pyplay.engine.vars_files import VarsFiles
-from pyplay.inventory.patterns import select_names
+from pyplay.inventory.patterns import select_names, split_pattern
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block
 from pyplay.source import inputs
@@ -177,9 +177,10 @@ class PlayRun:
         if self.start_at.seek(batch):
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
-            self._gather_first(batch, renderer)
+            gathering = self._gather_first(batch, renderer)
             strategy = self._strategy(renderer)
             self.context.observer.batch_began(self.context, self.play, batch.iterator, batch.hosts)
+            batch.check_vars_files(without(batch.hosts, set(gathering)))
             strategy(batch).run()
         failed = active_count - len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         return not batch.aborted and (batch.ended or failed < batch.size)
@@ -188,11 +189,15 @@ class PlayRun:
         """Return the names of the hosts that the play's pattern matches, in pattern order. Raises InventoryError."""
         part = "hosts", self.play.id
         forget(part)  # an earlier look at this play may have come before the task that adds its hosts
-        text = comma_joined(logged(part, renderer.keyword, self.play.hosts, "hosts"))
+        patterns = flattened(logged(part, renderer.keyword, self.play.hosts, "hosts"))
+        if not all(split_pattern(str(pattern)) for pattern in patterns):
+            hint = "set the variable that names the hosts; an empty list selects none"
+            origin = origin_of(self.play.hosts) or self.play.origin
+            raise PlaybookError.of("host-pattern", "a pattern in 'hosts' is empty", origin, help=hint)
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None
         select = partial(select_names, limit=context.options.limit, on_warning=warn)
-        return list(logged(part, select, context.inventory, text))
+        return list(logged(part, select, context.inventory, comma_joined(patterns)))
 
     def _prompt(self, renderer: Renderer) -> None:
         """Prompt for the vars_prompt variables that are not set on the command line."""
@@ -239,17 +244,18 @@ class PlayRun:
     def _handlers(self, renderer: Renderer, blocks: Sequence[Block]) -> Handlers:
         return Handlers(blocks, lambda raw, task: renderer.value(raw, None, task), self.context.reporter.warn)
 
-    def _gather_first(self, batch: Batch, renderer: Renderer) -> None:
-        """Queue fact gathering as the first task, if the play and the settings call for it."""
+    def _gather_first(self, batch: Batch, renderer: Renderer) -> Sequence[str]:
+        """Queue fact gathering as the first task, if the play and the settings call for it. Return its hosts."""
         context, gathering = self.context, self.context.settings.gathering
         if not gather.wants_facts(self.play, gathering, lambda raw: renderer.flag(raw, "gather_facts")):
-            return
+            return ()
         hosts = [
             h for h in batch.hosts if gathering != "smart" or not gather.has_gathered_facts(context.recorder.facts(h))
         ]
         task = gather.gather_task(self.play, context.settings, context.loader)
         if hosts:
             self._put_first(batch, task, hosts)
+        return hosts if batch.is_selected(task) else ()
 
     def _put_first(self, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
         """Queue the implicit `task` first on `hosts`, if tags select it."""

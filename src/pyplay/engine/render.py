@@ -6,7 +6,7 @@ These are task and play names, tags, the `when` of meta tasks, and keywords such
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.source.shapes import Variables
     from pyplay.templating.templar import Templar
+    from pyplay.variables.scope import VariableScope
 
 _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 
@@ -40,6 +41,13 @@ class Renderer:
         if raw is None or isinstance(raw, (bool, int, float)) or (isinstance(raw, str) and not is_template(raw)):
             return raw
         return self._variables.templar(host, self._play, task).resolve(raw)
+
+    def vars_file_name(self, raw: Any, host: str, earlier: Variables) -> Any:
+        """Render a name in `vars_files`, given the variables of the `earlier` files. Raises TemplateError."""
+        if not is_template(raw):
+            return raw
+        templar = self._variables.templar(host, self._play, None)
+        return templar.with_scope(cast("VariableScope", templar.scope).for_vars_file(earlier)).resolve(raw)
 
     def keep_secret(self, text: str) -> None:
         """Mask `text` in all output from now on."""

@@ -57,7 +57,7 @@ class Results:
         been reported. If `count_as_failed` is set, the recap counts a failure as failed even if it is rescued.
         """
         hosts = (result.host, *(host for host in sharers if host != result.host))
-        result = self._context.changes.take(result, hosts)
+        result = self._context.changes.take(result)
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
         with UNINTERRUPTED:  # a change must not be recorded without its notifications
@@ -66,7 +66,7 @@ class Results:
             if (
                 self._batch.vars_files is not None
                 and self._batch.vars_files.varying
-                and (result.store or result.register or result.register_vars)
+                and (result.store or result.register or result.register_vars or result.add_groups or result.ignored)
             ):
                 self._hosts_with_new_values.update(dict.fromkeys(hosts))
             if self._count(task, result, hosts, count_as_failed=count_as_failed):
@@ -251,6 +251,7 @@ class Results:
         if self._hosts_with_new_values and self._batch.vars_files is not None:
             for host in self._batch.vars_files.read(self._hosts_with_new_values):
                 self._batch.halt(host)
+            self._batch.check_vars_files(self._hosts_with_new_values)
             self._hosts_with_new_values.clear()
 
 

@@ -36,11 +36,12 @@ class VarsFiles:
         self._merging = context.settings.hash_behaviour == "merge"
         self._paths_by_host: dict[str, tuple[str, ...]] = {}
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
+        self._undefined: dict[str, list[UndefinedError]] = {}  # by host: why entries are skipped
 
     def read(self, hosts: Iterable[str]) -> list[str]:
         """Load the files for `hosts`, or once for all hosts if the names do not vary.
 
-        A file is skipped while its name uses an undefined variable. A missing file causes a warning.
+        A file is skipped while its name uses an undefined variable; see `check`. A missing file causes a warning.
         Returns the hosts that fail because their facts cause an error. Raises AuthorError for any other error.
         """
         failed: list[str] = []
@@ -52,11 +53,32 @@ class VarsFiles:
             except AuthorError as error:
                 if not host or self._needs_unknown_value(error) or not self._depend_on_data(host):
                     raise
-                for diagnostic in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
-                    self._context.reporter.warn(replace(diagnostic, source=""))
-                self._context.stats.failed(host)
+                self._fail(host, error)
                 failed.append(host)
         return failed
+
+    def check(self, hosts: Iterable[str]) -> list[str]:
+        """Report the entries that are still skipped for `hosts`, which go on to their tasks. Return those that fail.
+
+        Until a host's facts are gathered, they may still complete a name, so a skipped entry causes only a warning.
+        """
+        failed: list[str] = []
+        for host in hosts:
+            errors = self._undefined.get(host, ())
+            if errors and self._context.recorder.facts(host).get("module_setup"):
+                self._fail(host, errors[0])
+                failed.append(host)
+                continue
+            for error in errors:
+                for diagnostic in error.with_prefix("this entry of vars_files is skipped:").diagnostics:
+                    self._context.reporter.warn(replace(diagnostic, severity=Severity.WARNING))
+        return failed
+
+    def _fail(self, host: str, error: AuthorError) -> None:
+        self._undefined.pop(host, None)
+        for diagnostic in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
+            self._context.reporter.warn(replace(diagnostic, source=""))
+        self._context.stats.failed(host)
 
     def _depend_on_data(self, host: str) -> bool:
         names = (name for choices in self._entries for name in choices)
@@ -69,10 +91,12 @@ class VarsFiles:
         return find_causing_unknown(error) is not None
 
     def _read(self, host: str) -> None:
-        found = [(choices, self._path(choices, host)) for choices in self._entries]
-        for names, path in found:
+        paths: tuple[str, ...] = ()
+        self._undefined.pop(host, None)
+        for names in self._entries:
+            path = self._path(names, host, paths)
             read_log.note(read_log.VARS_FILE, " or ".join(map(str, names)), path or "")
-        paths = tuple(path for _, path in found if path is not None)
+            paths += (path,) if path else ()
         if self._paths_by_host.get(host, ()) == paths:
             return
         values = self._merged_values(paths)
@@ -81,22 +105,27 @@ class VarsFiles:
         self._paths_by_host[host] = paths
         self._context.recorder.write(host, "vars_files", values)
 
-    def _path(self, choices: Sequence[Any], host: str) -> str | None:
-        """Return the first existing file among `choices`. Return None if none exists or no name can be rendered yet."""
-        has_undefined = False
+    def _path(self, choices: Sequence[Any], host: str, earlier: tuple[str, ...]) -> str | None:
+        """Return the first existing file among `choices`, or None. A name that is still undefined ends the search."""
         searched: list[str] = []
         for raw in choices:
+            origin = origin_of(raw) or self._play.origin
             try:
-                name = str(self._renderer.value(raw, host or None))
-            except UndefinedError:
-                has_undefined = True
-                continue
-            candidates = places(name, self._play.basedir)
-            existing = next((place for place in candidates if inputs.is_file(place)), None)
-            if existing is not None:
+                name = self._renderer.vars_file_name(raw, host, self._merged_values(earlier)) if host else raw
+            except UndefinedError as error:
+                self._undefined.setdefault(host, []).append(error)
+                return None
+            if name is None or is_list(name) or is_map(name):
+                hint = "write alternatives as a list in the playbook, each with its own template"
+                raise PlaybookError.of("vars-file", "this entry of vars_files is not a file name", origin, help=hint)
+            candidates = places(str(name), self._play.basedir)
+            if existing := next(filter(inputs.is_file, candidates), None):
                 return existing
+            if directory := next(filter(inputs.is_dir, candidates), None):
+                hint = "name a file, or read the directory with include_vars"
+                raise PlaybookError.of("vars-file", f"the vars file {directory} is a directory", origin, help=hint)
             searched += dict.fromkeys(candidates)
-        if not has_undefined:
+        if choices:
             origin = origin_of(choices[0]) or self._play.origin
             message, help_ = f"vars file not found: {choices[0]}", "searched " + ", ".join(searched)
             warning = Diagnostic("missing-file", message, origin, help=help_, severity=Severity.WARNING)

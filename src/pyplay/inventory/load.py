@@ -143,6 +143,9 @@ class _InventoryLoader:
             for name in sorted(inputs.listdir(path))
             if self.is_source(name)
         ]
+        if not results and path in self.inventory.sources:
+            reason = Diagnostic("inventory-source", "the directory has no inventory file", Origin(path))
+            self.report_unparsed(path, [("directory", reason)])
         return any(results)
 
     def is_source(self, name: str) -> bool:

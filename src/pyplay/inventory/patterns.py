@@ -112,6 +112,10 @@ def names_within(
     if isinstance(limit, HostNames):
         return dict.fromkeys(host.name for name in limit.split(",") if (host := inventory.get_host(name)) is not None)
     parts = _limit_parts(limit)
+    if not parts and on_warning:
+        message = f"the limit '{','.join(split_pattern(limit))}' is empty, so it leaves out no host"
+        hint = "list the hosts to run on; if there are none, skip the run"
+        on_warning(Diagnostic("empty-limit", message, help=hint, severity=Severity.WARNING))
     return dict.fromkeys(_matching_names(inventory, parts, on_warning) if parts else inventory.hosts)
 
 
@@ -181,6 +185,8 @@ def _evaluate(
     inventory: Inventory, parts: list[str], pattern: object, on_unmatched: Callable[[str], None]
 ) -> list[str]:
     """Take the union of the plain parts, intersect it with each `&` part, and subtract each `!` part."""
+    if not parts:
+        return []
     plain = [part for part in parts if part[0] not in "!&"] or ["all"]
     match = _Matcher(inventory, origin_of(pattern), on_unmatched)
     if parts == ["all"]:

@@ -171,7 +171,13 @@ def _stems(directory: str, extensions: tuple[str, ...], on_warning: Callable[[Di
     """Return the names of the entries of `directory`, with and without the extensions of YAML files."""
     try:
         entries = inputs.listdir(directory)
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError:
+        return []
+    except NotADirectoryError:
+        if on_warning is not None:
+            message = f"{directory} is not read, because it is not a directory"
+            hint = "make it a directory, with a file for each group or host"
+            on_warning(Diagnostic("vars-file", message, Origin(directory), help=hint, severity=Severity.WARNING))
         return []
     except OSError as error:
         reason = error.strerror or str(error)

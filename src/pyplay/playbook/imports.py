@@ -79,7 +79,10 @@ class StaticImports:
             return []
         with self.workspace.recording_errors():
             inner = context.enter_file(path, name, origin, arguments=variables)
-            return self.parse_list(self.workspace.read(path), inner, path, None)
+            if (tasks := self.workspace.read(path)) is None:
+                hint = "write [] in it if it is meant to have no tasks"
+                self.workspace.warn("empty-import", f"the imported file {name} is empty", origin, hint=hint)
+            return self.parse_list(tasks, inner, path, None)
         return []
 
     def _expand_role(

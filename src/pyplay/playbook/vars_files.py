@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source import inputs
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.playbook.context import Context
@@ -29,7 +30,8 @@ class FileVars(Mapping[str, Any]):
     """
 
     def __init__(self, workspace: Workspace, entries: tuple[Any, ...], context: Context) -> None:
-        self._workspace, self._entries, self._context = workspace, entries, context
+        self._workspace, self._entries = workspace, entries
+        self._context = replace(context, play=replace(context.play, file_vars=self))  # a name sees the earlier files
         self._merged: dict[str, Any] | None = None
 
     def __getitem__(self, name: str) -> Any:

@@ -113,7 +113,7 @@ class Shell(cmd.Cmd):
     def _hosts(self, pattern: str | None = None) -> list[str]:
         project = self._session.project
         return list(
-            select_names(project.inventory, pattern or self._request.pattern or "", limit=project.options.limit)
+            select_names(project.inventory, pattern or self._request.pattern or "all", limit=project.options.limit)
         )
 
     def _say(self, text: str) -> None:

@@ -88,7 +88,8 @@ def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
             hint = "write name=value, and quote values that contain spaces"
             warn(Diagnostic("stray-extra-vars", message, severity=Severity.WARNING, help=hint))
     if value is None and text.startswith("@"):
-        return {}
+        hint = "write {} in it if it is meant to set nothing"
+        raise OptionsError([Diagnostic("extra-vars", f"the extra variables file {text[1:]} is empty", help=hint)])
     if not isinstance(value, dict):
         diagnostic = Diagnostic(
             "extra-vars",

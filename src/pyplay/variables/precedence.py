@@ -124,8 +124,11 @@ UNEXPECTED_FACTS = Layer(
 The host may have made them up, so they have the lowest precedence and cannot override any variable.
 """
 
+_EXTRA_VARS = Layer("extra vars", lambda static_vars: (static_vars.extra_vars,), source=read_log.EXTRA_VARS)
+_VARS_FILES = _stored_for_play("vars_files", "vars_files")
+
 PRECEDENCE: tuple[Layer, ...] = (
-    Layer("extra vars", lambda static_vars: (static_vars.extra_vars,), source=read_log.EXTRA_VARS),
+    _EXTRA_VARS,
     Layer("include params", StaticVars.include_params),
     Layer("role params", StaticVars.role_params),
     SET_FACTS,
@@ -134,7 +137,7 @@ PRECEDENCE: tuple[Layer, ...] = (
     Layer("block vars", StaticVars.block_vars),
     Layer("role vars", StaticVars.role_vars, source=read_log.FILE),
     _stored_for_host("vars_files of the host", "vars_files", read_log.PRESENT, needs_play=True),
-    _stored_for_play("vars_files", "vars_files"),
+    _VARS_FILES,
     _stored_for_play("vars_prompt", "prompts", read_log.PROMPT),
     Layer("vars_files before the play starts", read=_parsed_vars_files, with_host=False),
     Layer("play vars", StaticVars.play_vars),
@@ -160,3 +163,13 @@ def build_stack(static_vars: StaticVars, *, with_host: bool) -> Stack:
         elif layer.with_host in (None, with_host) and (static_vars.play is not None or not layer.needs_play):
             stack.append((layer, ()))
     return tuple(stack)
+
+
+def stack_for_vars_file(stack: Stack, earlier: Values) -> Stack:
+    """Return the layers that a name in `vars_files` sees: extra vars, the `earlier` files, and all below them.
+
+    Source: observed with ansible-core 2.22.
+    """
+    index = stack.index((_VARS_FILES, ()))
+    extra_vars = (entry for entry in stack if entry[0] is _EXTRA_VARS)
+    return (*extra_vars, (Layer(_VARS_FILES.name), (earlier,)), *stack[index + 1 :])

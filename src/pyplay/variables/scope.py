@@ -16,7 +16,7 @@ from pyplay.source.text import SourceMap
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
 from pyplay.variables.magic import FALLBACKS, MAGIC, may_be_injected
-from pyplay.variables.precedence import FACTS, UNEXPECTED_FACTS
+from pyplay.variables.precedence import FACTS, UNEXPECTED_FACTS, stack_for_vars_file
 from pyplay.variables.sources import note_variable
 
 if TYPE_CHECKING:
@@ -91,6 +91,13 @@ class VariableScope:
                     if name in values:
                         return values[name]
         return MISSING
+
+    def for_vars_file(self, earlier: Values) -> VariableScope:
+        """Return the variables that a name in `vars_files` sees. `earlier` holds those of the files before it."""
+        stack = stack_for_vars_file(self._stack, earlier)
+        return type(self)(
+            self.manager, self.name, self.host, self.play, self.task, stack=stack, inventory_vars=self.inventory_vars
+        )
 
     def find_without_facts(self, name: str) -> Any:
         """Return the raw value that `name` would have if there were no facts, or MISSING."""

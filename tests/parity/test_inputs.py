@@ -1,0 +1,49 @@
+"""Names of vars files, host patterns and the terms of lookups select what they select in ansible-core."""
+
+import pytest
+from projects import LOCAL, differences, needs_oracle, play, run_both
+
+pytestmark = [pytest.mark.parity, needs_oracle]
+
+
+def show(expression):
+    return {"debug": {"msg": f"{{{{ ({expression}) | string }}}}"}}
+
+
+def assert_same(files, directory):
+    core, ours = run_both(files, directory)
+    assert core.code == 0
+    assert not differences(core, ours)
+
+
+def test_a_name_in_vars_files_sees_earlier_files_but_no_later_file_or_task(tmp_path):
+    db, staged = show("db | default('none')"), "{{ stage }}.yml"
+    plays = [
+        play(db, {"import_tasks": "{{ db }}-tasks.yml"}, vars_files=["stage.yml", staged]),
+        play(db, vars_files=[[staged, "test.yml"]]),
+        play({**db, "register": "r"}, db, vars={"stage": "test"}, vars_files=[staged, "stage.yml"]),
+        play({"group_by": {"key": "g"}}, db, vars_files=[staged]),
+        play({"set_fact": {"stage": "live"}}, db, vars={"stage": "test"}, vars_files=[staged]),
+    ]
+    files = {"stage.yml": {"stage": "live"}, "live.yml": {"db": "live"}, "test.yml": {"db": "test"}}
+    assert_same({**files, "group_vars/g": {"stage": "live"}, "live-tasks.yml": [db], "site.yml": plays}, tmp_path)
+
+
+def test_no_host_is_selected_or_grouped_unasked(tmp_path):
+    once = {"group_by": {"key": "{{ item | default('plain') }}"}, "run_once": True}
+    plays = [
+        play(show("1"), hosts="{{ groups.empty }}", name="nobody"),
+        play(once, {**once, "loop": ["looped"]}, show("group_names"), hosts="all"),
+    ]
+    assert_same({"inventory.ini": f"{LOCAL}b ansible_connection=local\n[empty]\n", "site.yml": plays}, tmp_path)
+
+
+def test_terms_of_lookups(tmp_path):
+    terms = ["k section=x  y", "my key file=my dir/t.ini", "no default=a b", 'no default="a"', "no default=it's \\n"]
+    tasks = [
+        {**show("q('ini', item, 'k', file='t.ini')"), "loop": terms},
+        show("q('csvfile', 'k file=t.csv delimiter=,', 'j')"),
+        show("[q('nested', deep), q('nested', deep, deep, deep), q('nested', ['ab']), q('nested', ['ab'], [none])]"),
+    ]
+    files = {"t.ini": "[global]\nk=1\n[x y]\nk=2", "my dir/t.ini": "[global]\nmy key=3", "t.csv": "k,1\nj,2"}
+    assert_same({**files, "site.yml": [play(*tasks, vars={"deep": [[1, [2, [3, [4]]]]]})]}, tmp_path)
