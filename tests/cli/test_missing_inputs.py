@@ -81,3 +81,10 @@ def test_facts_of_an_earlier_play_count_as_gathered(pyplay):
     pyplay.write({"second.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [SHOW], **STAGED}])})
     done = run(pyplay, FACTS, "second.yml")
     assert (done.code, done.out.count("RAN")) == (2, 1)
+
+
+def test_a_changed_name_of_a_host_or_group_is_reported(pyplay):
+    pyplay.write({"hosts.yml": "my-group: {hosts: {010: }}"})
+    done = pyplay("inventory", "-i", "hosts.yml", "--list", ANSIBLE_TRANSFORM_INVALID_GROUP_CHARS="always")
+    assert "the host is called '8'" in done.err
+    assert "become underscores, as in my-group" in done.err

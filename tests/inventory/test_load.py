@@ -151,7 +151,7 @@ def test_group_names_that_are_not_variable_names(load: Any) -> None:
     assert "db-x" in loaded.inventory.groups
     for policy, name in (("ignore", "db-x"), ("silently", "db_x"), ("always", "db_x")):
         again = load(files, settings=Settings(force_valid_group_names=policy))
-        assert not again.warnings
+        assert again.codes == (["group-name"] if policy == "always" else [])
         assert again.inventory.groups[name].parents
         assert again.inventory.hosts_in(name) == ["h"]
 

@@ -1,4 +1,4 @@
-"""Names of vars files, host patterns and the terms of lookups select what they select in ansible-core."""
+"""Names, patterns, terms and templated options select what they select in ansible-core."""
 
 import pytest
 from projects import LOCAL, differences, needs_oracle, play, run_both
@@ -47,3 +47,35 @@ def test_terms_of_lookups(tmp_path):
     ]
     files = {"t.ini": "[global]\nk=1\n[x y]\nk=2", "my dir/t.ini": "[global]\nmy key=3", "t.csv": "k,1\nj,2"}
     assert_same({**files, "site.yml": [play(*tasks, vars={"deep": [[1, [2, [3, [4]]]]]})]}, tmp_path)
+
+
+def test_the_playbook_and_then_the_first_role_provide_a_module(tmp_path):
+    def module(owner):
+        return f"""#!/bin/sh\necho '{{"owner": "{owner}"}}'"""
+
+    tasks = [{"shared": {}, "register": "a"}, {"of_roles": {}, "register": "b"}, show("[a.owner, b.owner]")]
+    files = {"library/shared": module("playbook"), "roles/one/meta/main.yml": {"dependencies": ["base"]}}
+    for role in ("base", "one", "two"):
+        files |= {f"roles/{role}/library/{name}": module(role) for name in ("shared", "of_roles")}
+        files[f"roles/{role}/tasks/main.yml"] = tasks
+    assert_same({**files, "site.yml": [play(roles=["one", "two"])]}, tmp_path)
+
+
+def test_templated_options_omit_and_empty_notices(tmp_path):
+    imported = {"import_role": {"name": "r", "allow_duplicates": "{{ false }}", "rolespec_validate": "{{ false }}"}}
+    empty = "r.warnings + _task.result.deprecations == []"
+    tasks = [
+        imported,
+        imported,
+        {"assert": {"that": "{{ listed }}"}, "vars": {"listed": ["x == '{{ x }}'", "{{ true }}"], "x": "a"}},
+        {**show("1"), "register": "r", "changed_when": empty, "until": empty, "retries": 1, "delay": 0},
+        {"debug": {"var": "o"}, "vars": {"o": "{{ omit }}"}, "register": "shown"},
+        {"shell": "ulimit -n", "vars": {"ansible_python_module_rlimit_nofile": "{{ omit }}"}, "register": "limit"},
+        show("[r.warnings is defined, shown.o, shown.warnings | length, limit.stdout == '321']"),
+    ]
+    files = {
+        "ansible.cfg": "[defaults]\npython_module_rlimit_nofile = 321",
+        "roles/r/tasks/main.yml": [show("2")],
+        "roles/r/meta/main.yml": {"argument_specs": {"main": {"options": {"x": {"required": True}}}}},
+    }
+    assert_same({**files, "site.yml": [play(*tasks)]}, tmp_path)

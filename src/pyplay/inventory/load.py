@@ -205,6 +205,11 @@ class _InventoryLoader:
             self.inventory.empty.add(source)
         if short_name(name) == "script":
             self.script_groups.update(map(self.inventory.group_name, fragment.groups.keys() - {"all", "ungrouped"}))
+        renamed = [group for group in fragment.groups if self.inventory.group_name(group) != group]
+        if renamed and self.context.settings.force_valid_group_names == "always":
+            message = f"invalid characters in group names become underscores, as in {renamed[0]}"
+            hint = "set force_valid_group_names to silently to hide this warning"
+            warnings.append(Diagnostic("group-name", message, Origin(source), severity=Severity.WARNING, help=hint))
         for warning in warnings:
             self.context.on_warning(warning)
         for variable, origin in fragment.bad_variable_names():

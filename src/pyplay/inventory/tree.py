@@ -81,6 +81,9 @@ class _TreeReader:
         """Read the hosts of a group."""
         for host, values in hosts.items():
             where = origin_of_key(hosts, host, self.path)
+            if not isinstance(host, str):
+                message = f"YAML does not read this host name as text, so the host is called '{host}'"
+                self.warn("inventory-tree", message, where, "put the name in quotes")
             names, port = self.names(str(host), where)
             host_vars = self.host_vars(str(host), values, where)
             for name in names:

@@ -93,10 +93,10 @@ class StaticImports:
         name = self._render_target(options.pop("name", None) or options.pop("role", None), use, context)
         if name is None:
             return []
-        for option in ("tasks_from", "vars_from", "defaults_from", "handlers_from"):
-            if is_template(options.get(option)):
+        for option, raw_value in options.items():
+            if is_template(raw_value):
                 with self.workspace.recording_errors():
-                    options[option] = self.workspace.render_name(options[option], context)
+                    options[option] = self.workspace.render_name(raw_value, context)
         return list(self.import_role(name, options, values, context, use.origin or raw.origin))
 
     def _render_target(self, raw_name: Any, use: ActionUse, context: Context) -> str | None:

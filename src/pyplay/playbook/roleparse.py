@@ -200,13 +200,13 @@ class RoleParser:
             defaults=self._read_variables(home, "defaults", use.defaults_from, use),
             vars=self._read_variables(home, "vars", use.vars_from, use),
         )  # fmt: skip
-        self.workspace.roles[role.id] = role
         self.workspace.services.add_role(path)
         context = context.with_addresses(_address_scope(use, fqcn, context))
         inner = replace(context, role_conditions=0) if resolved else context.inherit_entry(use.values, use.variables)
         entry_context = inner if resolved else context.inherit_entry(use.values)
         meta_context = entry_context.enter_role(role, os.path.join(path, "meta", "main.yml"))  # noqa: PTH118  # str, not Path
         role.dependencies.extend(self._make_dependencies(role, meta, meta_context))
+        self.workspace.roles[role.id] = role  # after its dependencies: workers search for modules in this order
         self._add_handlers(role, use, inner)
         role.tasks.extend(self._parse_tasks(role, use, meta, inner))
         return role

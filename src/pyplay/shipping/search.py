@@ -121,8 +121,8 @@ class ModuleSearch:
     A bare name such as `ping` is looked up in this order:
 
     1. the `collections` passed to `find`;
-    2. the `library` directories of the `roles` passed to `find`, then those next to the playbooks;
-    3. the `library` directories of the other roles that the run has loaded so far;
+    2. the `library` directories next to the playbooks;
+    3. the `library` directories of the roles in the order in which the run has loaded them, then of `roles`;
     4. `module_path` (-M), the setting `library`, and `~/.ansible/plugins/modules`;
     5. the built-in modules;
     6. the collection to which the module is known to have moved, and then all installed collections.
@@ -291,10 +291,14 @@ class ModuleSearch:
             return CanonicalName(default_name)
         return _canonical(self.find(name, roles=roles, collections=collections), default_name)
 
+    def _bases(self, roles: Sequence[str]) -> Iterable[str]:
+        """Return the directories of playbooks and roles. As in ansible-core, a task's own role has no priority."""
+        return dict.fromkeys((*self._playbook_dirs, *self._roles, *roles))
+
     def _find_local(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
         """Return the user's or the built-in module of this name."""
         if not name.startswith(BUILTIN_PREFIX):
-            bases = dict.fromkeys((*roles, *self._playbook_dirs, *self._roles))
+            bases = self._bases(roles)
             for folder in [*(os.path.join(base, "library") for base in bases), *self._configured_dirs]:  # noqa: PTH118  # plain text
                 listed = self._list(folder)
                 path = listed.get(bare) or listed.get(f"_{bare}")
@@ -317,7 +321,7 @@ class ModuleSearch:
     def _users_action(self, roles: Sequence[str], bare: str) -> ResolvedPlugin | None:
         """Return the user's action plugin with this bare name, from a role, a playbook or a configured directory."""
         folders = [
-            *(f"{base}/action_plugins" for base in (*roles, *self._playbook_dirs, *self._roles)),
+            *(f"{base}/action_plugins" for base in self._bases(roles)),
             *self._action_folders,
         ]
         paths = (self._list(folder).get(bare, "") for folder in folders)

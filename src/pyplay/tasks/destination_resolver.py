@@ -12,6 +12,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.tasks.hosts import option_sources
 from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
 from pyplay.tasks.keywords import environment_of
+from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -99,8 +100,8 @@ class DestinationResolver:
 def _open_files_limit(templar: Templar, default: int) -> int:
     """Return the limit on a module's open files, which a variable can set per host. Raises PlaybookError."""
     value = variable(templar, _OPEN_FILES)
-    if value is None:
-        return default
+    if value is None:  # a variable that is `omit` also overrides the setting
+        return 0 if is_template(templar.scope.get(_OPEN_FILES)) else default
     if not str(value).strip().isdecimal():
         raise PlaybookError.of("wrong-type", f"{_OPEN_FILES} is not a number of files: {value!r}", origin_of(value))
     return int(value)

@@ -247,13 +247,13 @@ class ItemRun:
             return not result["failed"]
         if any(isinstance(condition, str) for condition in (*task.changed_when, *task.failed_when, *task.until)):
             self.loop_state.overlay.setdefault(TASK, {})  # a condition may read `_task` through another variable
-        self.expose_result(result)
+        self._expose_to_conditions(result)
         if not result.get("skipped"):
             for keyword, conditions in (("changed_when", task.changed_when), ("failed_when", task.failed_when)):
                 if not conditions:
                     continue
                 is_evaluated = await evaluate(self._apply_condition, result, conditions, keyword)
-                self.expose_result(result)  # each condition sees what the one before has decided
+                self._expose_to_conditions(result)  # each condition sees what the one before has decided
                 if not is_evaluated:
                     break
         if not task.until:
@@ -289,6 +289,10 @@ class ItemRun:
     def expose_result(self, result: Result) -> None:
         """Make the result visible to until, changed_when, labels, and the items after this one."""
         self.loop_state.expose(self.task, self._register, result, self._parts.conditions.prediction(result))
+
+    def _expose_to_conditions(self, result: Result) -> None:
+        """The task's own conditions see both lists of notices, even if empty (observed with ansible-core 2.22)."""
+        self.expose_result({"warnings": [], "deprecations": [], **result})
 
     async def attempt(self) -> tuple[Result, bool]:
         """Run the action once.
@@ -421,7 +425,7 @@ class ItemRun:
             return False
         trial = {"changed": False, **answer}
         self.loop_state.overlay.setdefault(TASK, {})
-        self.expose_result(trial)
+        self._expose_to_conditions(trial)
         await self.context.evaluator.run(self._apply_condition, trial, self.task.failed_when, "failed_when")
         return not trial.get("failed")
 

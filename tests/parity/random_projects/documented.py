@@ -155,6 +155,18 @@ def _skips_implicit_tasks(at: Parting) -> bool:
     return repeats or (at.core is NOTHING and "HANDLER" in at.ours.banner)
 
 
+def _goes_on_after_end_role(at: Parting) -> bool:
+    """Whether only ansible-core runs a task of a role, right after an `end_role` that precedes an import."""
+    own = [line for line in at.earlier if line.host == at.host]
+    between = at.core_run.banners[own[-1].position if own else 0 : at.core.position]
+    return (
+        " : " in at.core.banner
+        and at.ours.banner != at.core.banner
+        and any(re.search("end_role.*import_role", str(content)) for content in at.project.files.values())
+        and any(at.has("meta", "end_role", line=replace(at.core, banner=banner)) for banner in between)
+    )
+
+
 def _dropped_after_missing_include(at: Parting) -> bool:
     own = at.core_run.of_host(at.host)
     return (
@@ -218,6 +230,7 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
         and "refresh_inventory" in str(at.project.files)
     ),
     "the order of `union`": _reordered,
+    "the role goes on to `import_role`": _goes_on_after_end_role,
     "`--skip-tags tagged`": _skips_implicit_tasks,
     "`ansible_play_hosts` after `add_host`": lambda at: (
         _reads(at, r"play_hosts(?!\[0\])") and any("'host_name': 'new" in line.message for line in at.earlier)

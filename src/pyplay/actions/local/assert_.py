@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.actions.options import Options
+from pyplay.templating.lazy import RAW_LIST, LazyList
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -42,7 +43,7 @@ async def run(call: ActionCall) -> Result:
     for option in ("fail_msg", "success_msg"):
         _check_message(option, args.get(option))
     verbosity_keys = {} if args["quiet"] else {"_ansible_verbose_always": True}
-    for condition in _conditions(call):
+    for condition in await _conditions(call):
         expression = "" if condition is None else condition  # unlike in `when`, a null condition is an error
         if not await call.render(call.templar.condition, expression):
             message = args.get("fail_msg") or "Assertion failed"
@@ -70,15 +71,16 @@ def _check_message(option: str, message: Any) -> None:
         raise ActionRefused(f"option '{option}' must be a string or a list of strings, not {message!r}")
 
 
-def _conditions(call: ActionCall) -> list[Any]:
+async def _conditions(call: ActionCall) -> list[Any]:
     """Return the conditions as they were written, so that they are evaluated like those of `when`.
 
-    The rendered value is used only if `that` is a template that yields a list of conditions.
+    That also holds if `that` is a template that yields a list of conditions.
     """
     raw = call.task.args.get("that", call.args.get("that"))
     if isinstance(raw, (list, tuple)):
         return list(raw)  # pyright: ignore[reportUnknownArgumentType]  # conditions
     rendered = call.args.get("that")
     if isinstance(rendered, (list, tuple)):
-        return list(rendered)  # pyright: ignore[reportUnknownArgumentType]  # conditions
+        lazy = await call.render(call.templar.render, raw)
+        return list(RAW_LIST.__iter__(lazy) if isinstance(lazy, LazyList) else rendered)  # pyright: ignore[reportUnknownArgumentType]  # conditions
     return [raw]

@@ -10,6 +10,7 @@ from pyplay.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.shipping.sanitizer import NOTICE_KEYS, normalize_notices
 from pyplay.source.text import may_be_evaluated
 from pyplay.templating.errors import undefined_error
+from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import finish
 
@@ -74,6 +75,8 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
         partial_value = _PartialValue(call.templar)
         value = partial_value.resolve(lambda: call.templar.expression(text))
         result = {str(expression): value, "warnings": [f"debug: {message}" for message in partial_value.messages]}
+    if result[expression] is OMIT:
+        result |= {str(expression): "<<Omit>>", "warnings": [f"debug: '{expression}' is `omit`, which has no value"]}
     if expression in NOTICE_KEYS:
         normalize_notices(result)
     return result
