@@ -98,8 +98,8 @@ def layout(tmp_path: Path) -> ModuleSearch:
 @pytest.mark.parametrize(
     ("name", "place"),
     [
-        ("everywhere", "role/library/everywhere.py"),
-        ("ansible.legacy.everywhere", "role/library/everywhere.py"),
+        ("everywhere", "play/library/everywhere.py"),
+        ("ansible.legacy.everywhere", "play/library/everywhere.py"),
         ("ansible.builtin.everywhere", "builtin/everywhere.py"),
         ("beside", "play/library/beside.sh"),
         ("only", "builtin/only.py"),
