@@ -26,7 +26,8 @@ def reading(lookup):
     [
         ({**STAGED, **FACTS}, (), 2, "'stage' is undefined"),
         ({**STAGED, **FACTS, "strategy": "free"}, (), 2, "'stage' is undefined"),
-        ({**STAGED, **FACTS, "strategy": "graph"}, (), 2, "'stage' is undefined"),
+        ({**STAGED, **FACTS, "strategy": "graph", "tasks": [SHOW, SHOW]}, (), 2, "'stage' is undefined"),
+        ({**STAGED, **FACTS, "ignore_errors": True, "tasks": [{"block": [SHOW], "always": [SHOW]}]}, (), 2, "fatal:"),
         ({"vars_files": ["{{ none }}"]}, (), 4, "is not a file name"),
         ({"vars_files": ["bare/{{ stage }}"]}, ("-e", "stage="), 4, "is a directory"),
         ({"hosts": "{{ target }}"}, ("-e", "target="), 4, "'hosts' is empty"),

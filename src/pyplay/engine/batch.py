@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.engine.failed_hosts import without
 from pyplay.engine.iterator import PlayIterator
 from pyplay.engine.render import Renderer
-from pyplay.engine.state import Phase, step
+from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
 from pyplay.playbook.tags import matches
 from pyplay.playbook.walk import WithEndsOfRoles
@@ -96,14 +96,14 @@ class Batch:
             return True
         if self.context.changes.was_regrouped(host):
             return True
-        link: Task | None = task
-        while link is not None:
-            raws = [_as_template(condition) for condition in link.when if may_be_evaluated(condition)]
-            if link.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
-                raws += [*link.args.values(), link.apply]
-            if self.renderer.may_depend_on_data((*raws, link.loop, *link.notify), host, link):
+        step: Task | None = task
+        while step is not None:
+            raws = [_as_template(condition) for condition in step.when if may_be_evaluated(condition)]
+            if step.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
+                raws += [*step.args.values(), step.apply]
+            if self.renderer.may_depend_on_data((*raws, step.loop, *step.notify), host, step):
                 return True
-            link = self._included_by.get(link.id)
+            step = self._included_by.get(step.id)
         return False
 
     def define(self, blocks: Iterable[Block], include: Task | None = None) -> None:
@@ -129,18 +129,6 @@ class Batch:
         self.context.failed_hosts.halted.add(host)
         self.iterator.abort((host,))
         self._drop_failed((host,))
-
-    def check_vars_files(self, hosts: Iterable[str]) -> None:
-        """Halt those of `hosts` that would run a task without one of their `vars_files`, or warn about it."""
-        if self.vars_files is not None and self.vars_files.varying:
-            for host in self.vars_files.check(filter(self._has_task, hosts)):
-                self.halt(host)
-
-    def _has_task(self, host: str) -> bool:
-        state, task = step(self.iterator.state(host))
-        while task is not None and task.implicit and not state.pending_handlers:
-            state, task = step(state)
-        return task is not None and host in self.live
 
     def fail_all(self, hosts: Iterable[str]) -> None:
         """Fail `hosts` at their current positions; enclosing blocks may rescue them."""

@@ -177,10 +177,9 @@ class PlayRun:
         if self.start_at.seek(batch):
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
-            gathering = self._gather_first(batch, renderer)
+            self._gather_first(batch, renderer)
             strategy = self._strategy(renderer)
             self.context.observer.batch_began(self.context, self.play, batch.iterator, batch.hosts)
-            batch.check_vars_files(without(batch.hosts, set(gathering)))
             strategy(batch).run()
         failed = active_count - len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         return not batch.aborted and (batch.ended or failed < batch.size)
@@ -244,18 +243,17 @@ class PlayRun:
     def _handlers(self, renderer: Renderer, blocks: Sequence[Block]) -> Handlers:
         return Handlers(blocks, lambda raw, task: renderer.value(raw, None, task), self.context.reporter.warn)
 
-    def _gather_first(self, batch: Batch, renderer: Renderer) -> Sequence[str]:
-        """Queue fact gathering as the first task, if the play and the settings call for it. Return its hosts."""
+    def _gather_first(self, batch: Batch, renderer: Renderer) -> None:
+        """Queue fact gathering as the first task, if the play and the settings call for it."""
         context, gathering = self.context, self.context.settings.gathering
         if not gather.wants_facts(self.play, gathering, lambda raw: renderer.flag(raw, "gather_facts")):
-            return ()
+            return
         hosts = [
             h for h in batch.hosts if gathering != "smart" or not gather.has_gathered_facts(context.recorder.facts(h))
         ]
         task = gather.gather_task(self.play, context.settings, context.loader)
         if hosts:
             self._put_first(batch, task, hosts)
-        return hosts if batch.is_selected(task) else ()
 
     def _put_first(self, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
         """Queue the implicit `task` first on `hosts`, if tags select it."""

@@ -66,7 +66,7 @@ class Results:
             if (
                 self._batch.vars_files is not None
                 and self._batch.vars_files.varying
-                and (result.store or result.register or result.register_vars or result.add_groups or result.ignored)
+                and (result.store or result.register or result.register_vars or result.add_groups)
             ):
                 self._hosts_with_new_values.update(dict.fromkeys(hosts))
             if self._count(task, result, hosts, count_as_failed=count_as_failed):
@@ -251,7 +251,6 @@ class Results:
         if self._hosts_with_new_values and self._batch.vars_files is not None:
             for host in self._batch.vars_files.read(self._hosts_with_new_values):
                 self._batch.halt(host)
-            self._batch.check_vars_files(self._hosts_with_new_values)
             self._hosts_with_new_values.clear()
 
 

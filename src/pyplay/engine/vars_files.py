@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.engine.outcome import author_failure
 from pyplay.playbook.vars_files import choices, places
 from pyplay.source import inputs, read_log
 from pyplay.source.combining import add_vars
+from pyplay.source.prefixes import short_name
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
@@ -21,9 +23,10 @@ from pyplay.templating.syntax import is_template
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
+    from pyplay.contract.messages import TaskResult
     from pyplay.engine.context import RunContext
     from pyplay.engine.render import Renderer
-    from pyplay.playbook.model import Play
+    from pyplay.playbook.model import Play, Task
 
 
 class VarsFiles:
@@ -41,7 +44,7 @@ class VarsFiles:
     def read(self, hosts: Iterable[str]) -> list[str]:
         """Load the files for `hosts`, or once for all hosts if the names do not vary.
 
-        A file is skipped while its name uses an undefined variable; see `check`. A missing file causes a warning.
+        A file is skipped while its name uses an undefined variable; see `refusal`. A missing file causes a warning.
         Returns the hosts that fail because their facts cause an error. Raises AuthorError for any other error.
         """
         failed: list[str] = []
@@ -53,32 +56,27 @@ class VarsFiles:
             except AuthorError as error:
                 if not host or self._needs_unknown_value(error) or not self._depend_on_data(host):
                     raise
-                self._fail(host, error)
+                for diagnostic in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
+                    self._context.reporter.warn(replace(diagnostic, source=""))
+                self._context.stats.failed(host)
                 failed.append(host)
         return failed
 
-    def check(self, hosts: Iterable[str]) -> list[str]:
-        """Report the entries that are still skipped for `hosts`, which go on to their tasks. Return those that fail.
+    def refusal(self, task: Task, host: str) -> TaskResult | None:
+        """Return the failure that ends the play for `host`, if it is about to run `task` without one of its files.
 
         Until a host's facts are gathered, they may still complete a name, so a skipped entry causes only a warning.
         """
-        failed: list[str] = []
-        for host in hosts:
-            errors = self._undefined.get(host, ())
-            if errors and self._context.recorder.facts(host).get("module_setup"):
-                self._fail(host, errors[0])
-                failed.append(host)
-                continue
-            for error in errors:
-                for diagnostic in error.with_prefix("this entry of vars_files is skipped:").diagnostics:
-                    self._context.reporter.warn(replace(diagnostic, severity=Severity.WARNING))
-        return failed
-
-    def _fail(self, host: str, error: AuthorError) -> None:
-        self._undefined.pop(host, None)
-        for diagnostic in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
-            self._context.reporter.warn(replace(diagnostic, source=""))
-        self._context.stats.failed(host)
+        errors = self._undefined.get(host)
+        if not errors or short_name(task.resolved_action) == "gather_facts":
+            return None
+        if self._context.recorder.facts(host).get("module_setup"):
+            error = errors[0].with_prefix("a name in vars_files cannot be rendered:")
+            return replace(author_failure(task, host, error), halts=True, ignored=False)
+        for error in self._undefined.pop(host):  # new facts make `read` try again
+            for diagnostic in error.with_prefix("this entry of vars_files is skipped:").diagnostics:
+                self._context.reporter.warn(replace(diagnostic, severity=Severity.WARNING))
+        return None
 
     def _depend_on_data(self, host: str) -> bool:
         names = (name for choices in self._entries for name in choices)

@@ -99,6 +99,10 @@ class StageRun:
             if cause != FINE:
                 self._skip(host, task, cause)
                 continue
+            files = self._batch.vars_files
+            if files and host.name in self._batch.live and (refusal := files.refusal(task, host.name)):
+                nodes += self._end(host, node, refusal)
+                continue
             try:
                 self._barriers.add(task, self._job(host, node))
             except AuthorError as error:  # the task's `throttle` could not be rendered

@@ -144,6 +144,17 @@ class BaseStrategy(ABC):
         throttle = self.batch.renderer.integer(task.throttle, "throttle", host, task)
         return min(self.forks, throttle) if throttle > 0 else self.forks
 
+    def admit(self, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Return the `hosts` that may run `task`, and fail those that lack one of their `vars_files`."""
+        files = self.batch.vars_files
+        if files is None or not files.varying:
+            return hosts
+        for host in hosts:
+            if refusal := files.refusal(task, host):
+                self.before_answer(task, host)
+                self.results.take(task, refusal)
+        return [host for host in hosts if host in self.batch.live]
+
     def fail_task(self, task: Task, hosts: Sequence[str], error: AuthorError) -> None:
         """Fail `task` on `hosts` because of a keyword that the controller could not evaluate."""
         for host in hosts:

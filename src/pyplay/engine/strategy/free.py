@@ -72,7 +72,7 @@ class Free(BaseStrategy):
             self.commit(task, {host: state})
             if task.kind is TaskKind.META:
                 self._run_meta_on_host(task, host)
-            elif self.confirm_step(task, host):
+            elif self.confirm_step(task, host) and self.admit(task, (host,)):
                 self._warn_about_lockstep(task)
                 self._running[task.id] += 1
                 return task

@@ -51,6 +51,8 @@ class Linear(BaseStrategy):
         if not self.confirm_step(task, hosts[0]):
             return
         self.announce(task, hosts[0])
+        if not (hosts := self.admit(task, hosts)):
+            return
         try:
             once = self._runs_once(task, hosts[0])
             limit = self.limit(task, hosts[0])
