@@ -67,6 +67,9 @@ def test_templated_options_omit_and_empty_notices(tmp_path):
     tasks = [
         imported,
         imported,
+        {"assert": {"that": "x is undefined or x == '{{ x }}'"}},
+        {"assert": {"that": "{{ [1, 1] | map('bool') }}"}},
+        {"assert": {"that": "{{ x }}"}, "ignore_errors": True},
         {"assert": {"that": "{{ listed }}"}, "vars": {"listed": ["x == '{{ x }}'", "{{ true }}"], "x": "a"}},
         {**show("1"), "register": "r", "changed_when": empty, "until": empty, "retries": 1, "delay": 0},
         {"debug": {"var": "o"}, "vars": {"o": "{{ omit }}"}, "register": "shown"},

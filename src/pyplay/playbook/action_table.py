@@ -94,6 +94,7 @@ class ActionTraits:
         result_keys: The keys that are always in the result. A plan may assume that they exist.
         sure_facts: The facts that the action always sets. A plan may assume that they exist.
         expression: The option whose value is a Jinja expression without `{{ }}`, such as `that` of `assert`.
+        unrendered: The option that the action gets as it was written.
         regroups: The action changes the inventory.
         loads_variables: The action exists to set variables whose names do not appear in the playbook.
         touches: What the action reads and writes on its host. The graph strategy orders tasks by this.
@@ -142,6 +143,7 @@ class ActionTraits:
     result_keys: tuple[str, ...] = ()
     sure_facts: tuple[str, ...] = ()
     expression: str = ""
+    unrendered: str = ""
     regroups: bool = False
     loads_variables: bool = False
     touches: Footprint = BARRIER

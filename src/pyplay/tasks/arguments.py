@@ -71,10 +71,12 @@ def render_arguments(task: Task, templar: Templar, names: ModuleSearch) -> dict[
     )
     if _VARIABLE_PARAMS in task.args:
         args.update(logged(("option", _VARIABLE_PARAMS), _render_mapping, task.args[_VARIABLE_PARAMS], templar, task))
-    sets_variables = traits_of(task.resolved_action).args_are_variables
+    traits = traits_of(task.resolved_action)
     for name, raw in task.args.items():
-        if name != _VARIABLE_PARAMS:
-            if sets_variables:
+        if traits.unrendered and name == traits.unrendered:
+            args[name] = raw
+        elif name != _VARIABLE_PARAMS:
+            if traits.args_are_variables:
                 args[name] = logged(("option", name), render_with_trust, name, raw, templar)
             else:
                 args[name] = logged(("option", name), templar.resolve, raw)

@@ -153,6 +153,10 @@ def _hint(result: Any, condition: Any) -> str:
 
 
 def _evaluate_non_string(templar: Renderer, condition: Any) -> bool:
+    if isinstance(condition, Undefined):  # an element of a list that a template has made
+        raise errors.undefined_error(condition, templar)
+    if isinstance(condition, Placeholder):
+        return bool(condition)  # raises, because it is unknown while planning
     message = f"a condition must be an expression or a boolean, not {_describe_type(condition)}"
     if not templar.environment.allows_broken_conditionals:
         raise TemplateError.of("not-a-condition", message, origin_of(condition), help="write a boolean expression")

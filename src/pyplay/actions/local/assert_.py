@@ -6,13 +6,21 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.actions.options import Options
+from pyplay.templating.filters.plain import is_lazy_sequence, is_listlike
 from pyplay.templating.lazy import RAW_LIST, LazyList
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
-TRAITS = {"computes": True, "harmless": True, "layer": None, "expression": "that", "may_stop": True}
+TRAITS = {
+    "computes": True,
+    "harmless": True,
+    "layer": None,
+    "expression": "that",
+    "unrendered": "that",
+    "may_stop": True,
+}
 OPTIONS = {
     "options": {
         "that": {
@@ -39,7 +47,7 @@ _OPTIONS = Options("assert", OPTIONS)
 
 async def run(call: ActionCall) -> Result:
     """Return the success message, or raise ActionFailed with the condition that does not hold."""
-    args = _OPTIONS.check({"that": None, **call.args} if "that" in call.task.args else call.args)
+    args = _OPTIONS.check(call.args)
     for option in ("fail_msg", "success_msg"):
         _check_message(option, args.get(option))
     verbosity_keys = {} if args["quiet"] else {"_ansible_verbose_always": True}
@@ -76,11 +84,9 @@ async def _conditions(call: ActionCall) -> list[Any]:
 
     That also holds if `that` is a template that yields a list of conditions.
     """
-    raw = call.task.args.get("that", call.args.get("that"))
-    if isinstance(raw, (list, tuple)):
-        return list(raw)  # pyright: ignore[reportUnknownArgumentType]  # conditions
-    rendered = call.args.get("that")
-    if isinstance(rendered, (list, tuple)):
-        lazy = await call.render(call.templar.render, raw)
-        return list(RAW_LIST.__iter__(lazy) if isinstance(lazy, LazyList) else rendered)  # pyright: ignore[reportUnknownArgumentType]  # conditions
-    return [raw]
+    value = raw = call.args["that"]
+    if isinstance(raw, str) and raw.lstrip().startswith(("{{", "{%")):
+        value = await call.render(call.templar.render, raw)
+    if isinstance(value, LazyList):
+        return list(RAW_LIST.__iter__(value))
+    return list(value) if is_listlike(value) or is_lazy_sequence(value) else [raw]
