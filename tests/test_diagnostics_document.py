@@ -31,7 +31,7 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"playset", "[Playsets](../guides/playsets.md)"),
     (r"resume", "[Resume](../guides/resume.md)"),
     (r"lifecycle|prevent-destroy|replac", "[Lifecycle](../guides/lifecycle.md)"),
-    (r"^stale-plan |^secret-in-file ", "[Plans](../guides/plan.md)"),
+    (r"^stale-plan ", "[Plans](../guides/plan.md)"),
     (r"^key |^plan-file ", "[Plan files](plan-format.md)"),
     (r"^bad-resource ", "[Resources](resources.md#third-party-modules)"),
     (r"ledger|planning/record|^unrecorded|two-stacks", "[Ledger](../guides/ledger.md)"),

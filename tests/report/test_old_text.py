@@ -150,6 +150,17 @@ def test_a_deleted_secret_is_hidden_if_the_ledger_knows_that_the_file_had_one(py
     assert (text.count("-PORT=1"), text.count(f"-B={HIDDEN}")) == (2, 2), text
 
 
+@pytest.mark.long
+def test_an_apply_without_changes_records_that_a_value_has_become_secret(pyplay):
+    write(pyplay, "template: {src: env.j2, dest: ./new}")
+    for marks in (("", ""), ("| register_secret", ""), ("| register_secret",) * 2):
+        pyplay.write({"env.j2": f"PORT=1\nA={{{{ 'sesame-a' {marks[0]} }}}}\nB={{{{ 'sesame-b' {marks[1]} }}}}\n"})
+        assert pyplay("apply", "site.yml", "--auto-approve").code == 0
+    pyplay.write({"env.j2": "PORT=2\n"})
+    text = pyplay("plan", "site.yml").out
+    assert ("-PORT=1" in text, "sesame" in text) == (True, False), text
+
+
 def test_a_registered_diff_is_not_shown_by_a_later_task(pyplay):
     write(pyplay, f"{{{ROTATE}, register: edit}}", "debug: {var: edit}")
     done = pyplay("site.yml", "--diff", "-e", "word=sesame-new")

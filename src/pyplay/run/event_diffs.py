@@ -36,7 +36,7 @@ class EventDiffs:
         """Return `event` with what may be shown of its diffs."""
         ended = event.item if isinstance(event, ItemEnd) else event.result
         task = self._project.loader.tasks.get(ended.task_id)
-        arguments = task.args if task else {}
+        arguments: ModuleOptions = task.args if task else {}
         is_loop = isinstance(event, ItemEnd) or event.result.looped
         # Such a task has no diff, so only the path as it is written tells its file. In a loop, that may be any file.
         if (ended.private or (task and task.diff is False)) and not (is_loop and is_template(path_in(arguments))):

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import belongs_to
-from pyplay.ledger.model import Unreadable
+from pyplay.ledger.model import SECRET_TEXT, Unreadable
 from pyplay.ledger.receipts import call_digest
 
 if TYPE_CHECKING:
@@ -40,6 +40,7 @@ class KnownClaims:
         self._ledger, self._stack, self._machines = ledger, stack, machines
         self._receipts: dict[str, set[str]] = {}  # by machine, the digests of the recorded calls
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
+        self._secrecy: set[int] = set()  # for the files with secrets, hashes of the key with each name in `secret`
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
@@ -59,6 +60,9 @@ class KnownClaims:
         if report.tainted or key_hash in self._outdated:
             return False
         fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
+        secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
+        if SECRET_TEXT in secret and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
+            return False
         return _fingerprint(report.claim, report.resource.after) in fingerprints
 
     def invalidate(self, reports: Sequence[Report]) -> None:
@@ -79,6 +83,8 @@ class KnownClaims:
         for entry in filter(is_reliable, entries_in(self._ledger, scope)):
             claims = filter(is_current, entry.claims)
             fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
+            if SECRET_TEXT in entry.secret:
+                self._secrecy.update(hash((entry.key, name)) for name in entry.secret)
         self._fingerprints[scope] = fingerprints
         return fingerprints
 
