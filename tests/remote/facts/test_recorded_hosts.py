@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
-from pyplay.remote.module_utils.facts import collect, virtual
+from pyplay.remote.module_utils.facts import collect, distribution, virtual
 from pyplay.remote.module_utils.facts.netlink import GETADDR, Netlink
 from pyplay.remote.module_utils.facts.root import Root
 
@@ -183,3 +183,21 @@ def test_what_freebsd_runs_in(tmp_path: Path, variables: dict[str, str], kind: s
     assert facts["ansible_virtualization_type"] == kind
     assert facts["ansible_virtualization_role"] == ("guest" if kind else "")
     assert facts["ansible_virtualization_tech_guest"] == guests
+
+
+@pytest.mark.parametrize(
+    ("release", "expected"),
+    [
+        ("NAME=SLES|ID=sles|VERSION_ID=16.0|VARIANT_ID=server-sap", ("SLES_SAP", "Suse", "0")),
+        ("NAME=SLES|ID=sles|VERSION_ID=15.6|VARIANT_ID=sles-sap", ("SLES_SAP", "Suse", "6")),
+        ("NAME=SLES|ID=sles|VERSION_ID=16.0|VARIANT_ID=transactional", ("SL-Micro", "Suse", "0")),
+        ("NAME=Deepin|ID=Deepin|VERSION_ID=20.9", ("Deepin", "Debian", "NA")),
+        ("NAME=UnionTech OS|ID=UOS|VERSION_ID=20", ("Uos", "Debian", "NA")),
+        ("NAME=Ubuntu Core|ID=ubuntu-core|VERSION_ID=24", ("Ubuntu", "Debian", "NA")),
+        ("NAME=Parrot Security|ID=debian|VERSION_CODENAME=lory", ("Parrot", "Debian", "lory")),
+        ("NAME=Cumulus Linux|ID=cumulus-linux|ID_LIKE=debian|VERSION=5.9", ("Cumulus Linux", "Debian", "5.9")),
+    ],
+)
+def test_a_variant_has_its_own_name_and_its_family(tmp_path, release, expected):
+    facts = distribution.collect(recorded(tmp_path, {"files": {"/etc/os-release": release.replace("|", "\n")}}))
+    assert (facts["distribution"], facts["os_family"], facts["distribution_release"]) == expected

@@ -6,6 +6,7 @@ from pyplay.remote.module_utils.facts.root import Root, assignments
 KNOWN = {
     "debian": ("Debian", "Debian"),
     "ubuntu": ("Ubuntu", "Debian"),
+    "ubuntu-core": ("Ubuntu", "Debian"),
     "linuxmint": ("Linux Mint", "Debian"),
     "raspbian": ("Debian", "Debian"),
     "kali": ("Kali", "Debian"),
@@ -22,7 +23,7 @@ KNOWN = {
     "amzn": ("Amazon", "RedHat"),
     "fedora": ("Fedora", "RedHat"),
     "scientific": ("Scientific", "RedHat"),
-    "openEuler": ("openEuler", "RedHat"),
+    "openeuler": ("openEuler", "RedHat"),
     "euleros": ("EulerOS", "RedHat"),
     "kylin": ("Kylin Linux Advanced Server", "RedHat"),
     "mageia": ("Mageia", "Mageia"),
@@ -44,13 +45,15 @@ KNOWN = {
     "slackware": ("Slackware", "Slackware"),
 }
 
-_DEBIANS = ("debian", "ubuntu", "linuxmint", "raspbian", "kali", "devuan", "deepin", "uos", "parrot")
-_SUSES = ("sles", "sled", "sles_sap", "suse")  # and all IDs that begin with opensuse, sl-micro or sle-
+_DEBIANS = ("debian", "ubuntu", "ubuntu-core", "linuxmint", "raspbian", "kali", "devuan", "deepin", "uos", "parrot")
+_SUSES = ("sle", "suse", "opensuse", "sl-micro", "alp-")  # how their IDs begin
+_SLES_VARIANTS = {"server-sap": "SLES_SAP", "sles-sap": "SLES_SAP", "transactional": "SL-Micro"}
 
 # IDs that have their own release file: (kind of file, path)
 _FILES = {
     "amzn": ("Amazon", "/etc/os-release"),
     "ol": ("OracleLinux", "/etc/oracle-release"),
+    "arch": ("Archlinux", "/etc/os-release"),
     "altlinux": ("Altlinux", "/etc/altlinux-release"),
     "flatcar": ("Flatcar", "/etc/os-release"),
     "openwrt": ("OpenWrt", "/etc/openwrt_release"),
@@ -83,10 +86,11 @@ def _identify(root: Root) -> dict:
     release = os_release(root) or _without_os_release(root)
     if not release:
         return _facts("OtherLinux", "NA", "NA", "OtherLinux")
+    release = dict(release, ID=release.get("ID", "").lower())
     name, family = _name(root, release)
     facts = _facts(name, _version(root, release, name), _codename(root, release, name), family)
-    if name == "Amazon" and "." not in facts["distribution_version"]:
-        facts["distribution_minor_version"] = "NA"
+    if name == "Amazon":
+        facts["distribution_minor_version"] = facts["distribution_version"].partition(".")[2] or "NA"
     elif name == "Debian":
         major, _, minor = root.text("/etc/debian_version", "").partition(".")
         if major.isdecimal() and minor.isdecimal():
@@ -147,6 +151,12 @@ def _name(root: Root, release: dict) -> tuple:
         "SLES_SAP.prod"
     ):
         return KNOWN["sles_sap"]
+    if distribution_id == "sles" and release.get("VARIANT_ID") in _SLES_VARIANTS:
+        return _SLES_VARIANTS[release["VARIANT_ID"]], "Suse"
+    if distribution_id == "debian" and name.startswith("Parrot"):
+        return KNOWN["parrot"]
+    if "TencentOS" in root.text("/etc/centos-release", ""):
+        return "TencentOS", "RedHat"
     if distribution_id == "linuxmint" and "LMDE" in name:
         return "Linux Mint Debian Edition", "Debian"
     if release.get("PLATFORM_ID", "").startswith("platform:uel"):  # the server edition of UOS is not a Debian
@@ -154,7 +164,7 @@ def _name(root: Root, release: dict) -> tuple:
     if distribution_id in KNOWN:
         known_name, family = KNOWN[distribution_id]
         return known_name or name, family
-    family = next((KNOWN[like][1] for like in release.get("ID_LIKE", "").split() if like in KNOWN), None)
+    family = next((KNOWN[like][1] for like in release.get("ID_LIKE", "").lower().split() if like in KNOWN), None)
     words = root.text("/etc/redhat-release", "").split()
     if words and family in (None, "RedHat"):
         name = "RedHat" if "Red Hat" in " ".join(words) else words[0]
@@ -185,18 +195,20 @@ def _codename(root: Root, release: dict, name: str) -> str:
 
     If os-release has no VERSION_CODENAME, use the text in parentheses from its VERSION or from another release file.
     """
-    if name in ("SLES", "SLED", "SLES_SAP", "SLE Micro"):
-        return release.get("VERSION_ID", "").partition(".")[2] or "0"
-    if name in ("openSUSE Leap", "openSUSE"):
-        return release.get("VERSION_ID", "").partition(".")[2] or "0"
-    if name in ("openSUSE Tumbleweed", "openSUSE MicroOS"):
-        return ""
+    minor = release.get("VERSION_ID", "").partition(".")[2]
+    if release["ID"].startswith("sle") or name.startswith("SLE"):
+        return minor or "0"
+    if name.startswith("openSUSE"):
+        return minor
+    if name == "Cumulus Linux":
+        return release.get("VERSION", "NA")
     if name == "Clear Linux OS":
         return release["ID"]
     if name == "CentOS" and "Stream" in root.text("/etc/centos-release", release.get("NAME", "")):
         return "Stream"
-    if "VERSION_CODENAME" in release:
-        return release["VERSION_CODENAME"]
+    for key in ("VERSION_CODENAME", "UBUNTU_CODENAME"):
+        if key in release:
+            return release[key]
     inner, bracket, _ = release.get("VERSION", "").partition("(")[2].rpartition(")")
     if bracket and inner and not any(letter.isdecimal() for letter in inner):
         return inner
@@ -220,11 +232,13 @@ def _release_file_facts(root: Root, release: dict, name: str) -> dict:
         return {"distribution_file_path": "/etc/arch-release", "distribution_file_variety": "Archlinux"}
     if name == "Alpine" and root.exists("/etc/alpine-release"):
         variety, path = "Alpine", "/etc/alpine-release"
+    elif name == "UnionTech":
+        variety, path = name, "/etc/redhat-release" if root.exists("/etc/redhat-release") else path
     elif distribution_id in _DEBIANS or distribution_id == "cumulus-linux":
         variety = "Debian"
-    elif distribution_id in _SUSES or distribution_id.startswith(("opensuse", "sl-micro", "sle-")):
+    elif distribution_id.startswith(_SUSES):
         variety = "SUSE"
-    elif distribution_id == "centos" and "Stream" in root.text("/etc/centos-release", ""):
+    elif name == "TencentOS" or (distribution_id == "centos" and "Stream" in root.text("/etc/centos-release", "")):
         variety, path = "CentOS", "/etc/centos-release"
     elif distribution_id not in _FILES and root.exists("/etc/redhat-release"):
         variety, path = "RedHat", "/etc/redhat-release"
