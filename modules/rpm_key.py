@@ -16,7 +16,7 @@ OPTIONS = {
             "choices": ["absent", "present"],
             "doc": "Whether to trust the key.",
         },
-        "fingerprint": {"type": "list", "elements": "str", "doc": "The key must have one of these fingerprints."},
+        "fingerprint": {"type": "list", "elements": "str", "doc": "Fingerprints that the key must all have."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for a URL."},
     },
     "check_mode": "full",
@@ -66,7 +66,9 @@ def installed_key_packages(module, rpm, wanted):
     for line in out.splitlines() if rc == 0 else []:
         package_id = line.split("-")[2].upper() if line.count("-") > 2 else ""
         if package_id and (wanted.endswith(package_id) or package_id.endswith(wanted)):
-            keys.append(line)
+            armored = module.run_command([rpm, "-q", line, "--qf", "%{DESCRIPTION}"], binary=True)[1]
+            if len(wanted) <= len(package_id) or openpgp.keys_in(armored)[0].fingerprint.endswith(wanted):
+                keys.append(line)
     return keys
 
 
@@ -95,9 +97,11 @@ def run(module):
         module.fail("the key %s is not installed; to import it, set key to a URL or a file" % args["key"])
     if args["fingerprint"]:
         expected = {text.replace(" ", "").upper() for text in args["fingerprint"]}
-        if not expected & {key.fingerprint for key in keys}:
-            fingerprints = ", ".join(key.fingerprint for key in keys if not key.subkey)
-            module.fail("the key's fingerprint is %s, not %s" % (fingerprints, ", ".join(sorted(expected))))
+        first_block = b"".join(data.partition(b"-----END PGP PUBLIC KEY BLOCK-----")[:2])
+        actual = [key.fingerprint for key in openpgp.keys_in(first_block)]
+        if not expected.issubset(actual):
+            missing = ", ".join(sorted(expected.difference(actual)))
+            module.fail("the fingerprints of the key and its subkeys are %s, not %s" % (", ".join(actual), missing))
     if not module.check_mode:
         import tempfile  # noqa: PLC0415  # needed only to import a key
 
