@@ -82,28 +82,18 @@ OPTIONS = {
         "options": ["installroot", "releasever", "conf_file", "enablerepo", "disablerepo", "disable_gpg_check"],
     },
     "platforms": "redhat",
+    "needs_site": False,
     "finish": True,
     "returns": {
         "results": "The installed and removed packages, or the result of `list`.",
-        "rc": "The exit status of dnf.",
+        "rc": "0, or 1 after a failure.",
     },
-}
-
-PROGRAMS = {
-    "dnf": ("dnf-3", "dnf4", "dnf"),
-    "dnf5": ("dnf5",),
-    "auto": ("dnf", "dnf5", "dnf-3"),
 }
 
 
 def run(module):
     """Bring the packages into the wanted state."""
-    backend = module.args["use_backend"]
-    names = PROGRAMS["dnf" if backend in ("dnf", "dnf4", "yum4") else "dnf5" if backend == "dnf5" else "auto"]
-    program = next(filter(None, map(module.find_program, names)), None)
-    if program is None:
-        module.fail("none of these programs is installed: %s" % ", ".join(names), rc=1, results=[])
-    return dnf.run(module, dnf.Dnf(module, program, dnf.is_dnf5(program)))
+    return dnf.run(module)
 
 
 if __name__ == "__main__":

@@ -76,20 +76,18 @@ OPTIONS = {
         "options": ["installroot", "releasever", "conf_file", "enablerepo", "disablerepo", "disable_gpg_check"],
     },
     "platforms": "redhat",
+    "needs_site": False,
     "finish": True,
     "returns": {
         "results": "The installed and removed packages, or the result of `list`.",
-        "rc": "The exit status of dnf.",
+        "rc": "0, or 1 after a failure.",
     },
 }
 
 
 def run(module):
     """Bring the packages into the wanted state."""
-    program = module.find_program("dnf5")
-    if program is None:
-        module.fail("the required program 'dnf5' is not installed", failures=[])
-    return dnf.run(module, dnf.Dnf(module, program, True))
+    return dnf.run(module)
 
 
 if __name__ == "__main__":

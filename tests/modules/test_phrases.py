@@ -34,7 +34,7 @@ def apt_get(error):
 
 
 def dnf(script):
-    return program("dnf", script) + "; " + program("rpm", "exit 1")
+    return program("dnf5", script)
 
 
 UPDATE = {"update_cache": True, "update_cache_retries": 1, "lock_timeout": 0}
@@ -49,8 +49,10 @@ ROWS = [
     ("APT_LOCKED", "apt", UPDATE, "Failed to lock apt for exclusive operation: E: Could not get lock /var/lib/dpkg/lock", apt_get("Could not get lock /var/lib/dpkg/lock")),
     ("APT_UPDATE_FAILED", "apt", UPDATE, "Failed to update apt cache: E: Failed to fetch", apt_get("Failed to fetch")),
     ("NO_SELECTION", "dpkg_selections", {"name": "never-there", "selection": "install"}, "Failed to find package 'never-there' to perform selection 'install'.$", ""),
-    ("DNF_NO_PACKAGE", "dnf", {"name": "p"}, "Failed to install some of the specified packages", dnf('echo "No match for argument: p"; exit 1')),
-    ("DNF_CHECK_MODE", "dnf", {"name": "p", "check": True}, "Check mode: No changes made, but would have if not in check mode$", dnf('echo Installing:; echo " p noarch 1-1 base 1 k"')),
+    ("DNF_NO_PACKAGE", "dnf5", {"name": "p"}, "Failed to install some of the specified packages", dnf('echo "No match for argument: p"; exit 1')),
+    ("DNF_UNSOLVED", "dnf5", {"name": "p"}, "Depsolve Error occurred: Problem", dnf("echo Failed to resolve the transaction: Problem >&2; exit 1")),
+    ("DNF_SIGNATURE", "dnf5", {"name": "p"}, "Failed to validate GPG signature for p:", dnf(r'echo OpenPGP check for package \"p\" from r has failed: no >&2; exit 1')),
+    ("DNF_CHECK_MODE", "dnf5", {"name": "p", "check": True}, "Check mode: No changes made, but would have if not in check mode$", dnf('echo Installing:; echo " p noarch 1-1 base 1.0 KiB"')),
     ("SYSTEM_CRONTAB", "cron", {"cron_file": "/etc/crontab", "name": "n", "job": "j", "user": "root", "check": True}, "Will not manage /etc/crontab", ""),
     ("NOT_A_FILE", "file", {"path": "@/no", "mode": "0700"}, "file (@/no) is absent, cannot continue", ""),
     ("NOT_A_FILE", "file", {"path": "@/full", "state": "file"}, "file (@/full) is directory, cannot continue", ""),

@@ -1,19 +1,19 @@
-"""dnf and rpm_key against a temporary rpm database and repository. For dnf5 only arguments and output are tested."""
+"""dnf and rpm_key against a temporary rpm database and repository."""
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol
 
 import pytest
 
 from pyplay.remote.module_utils.module import call
-from pyplay.remote.module_utils.packaging import dnf, openpgp
+from pyplay.remote.module_utils.packaging import openpgp
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.modules.conftest import RunModule
 
 REAL = pytest.mark.skipif(
@@ -105,7 +105,7 @@ def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository:
     assert both(run_dnf, name="*", state="latest") == ["Installed: foo-2.0-1.noarch", "Removed: foo-1.0-1.noarch"]
     assert both(run_dnf, name="foo", state="absent") == ["Removed: bar-1.0-1.noarch", "Removed: foo-2.0-1.noarch"]
     package = next((repository / "repo").rglob("baz-*.rpm"))
-    assert both(run_dnf, name=str(package)) == ["Installed: baz-1.0-1.noarch"]
+    assert both(run_dnf, name=str(package)) == [f"Installed {package}", "Installed: baz-1.0-1.noarch"]
 
 
 @REAL
@@ -163,64 +163,6 @@ def test_downloads_and_lists(run_dnf: RunDnf, tmp_path: Path) -> None:
     assert run_dnf(update_cache=True)["msg"] == "Cache updated"
 
 
-FIVE = """Package   Arch   Version   Repository      Size
-Upgrading:
- foo      noarch 0:2.0-1   local        5.9 KiB
-   replacing foo noarch 0:1.0-1 local  4.0 B
-Installing dependencies:
- a-very-long-name-of-a-package-that-wraps
-          noarch 1:3.0-1   local        5.9 KiB
-
-Transaction Summary:
- Installing:        1 package
-"""
-
-
-def test_the_table_of_dnf5_is_read() -> None:
-    table = dnf.read_table(FIVE)
-    assert table.installed == ["foo-2.0-1.noarch", "a-very-long-name-of-a-package-that-wraps-1:3.0-1.noarch"]
-    assert table.removed == ["foo-1.0-1.noarch"]
-
-
-PROGRAM = """#!/bin/sh
-echo "$*" >> {top}/log
-case $* in *repolist*) printf 'repo id  repo name\\nlocal  local\\n';; *) echo Nothing to do;; esac
-"""
-
-
-@pytest.mark.parametrize(
-    ("options", "words"),
-    [
-        ({"name": "a"}, "-y install a"),
-        ({"name": "a", "nobest": True, "allowerasing": True}, "-y install --allowerasing --no-best a"),
-        ({"name": "a", "best": True, "skip_broken": True}, "-y install --best --skip-broken --skip-unavailable a"),
-        ({"name": "a", "download_only": True, "download_dir": "/d"}, "-y install --downloadonly --destdir=/d a"),
-        ({"name": "*", "state": "latest", "security": True}, "-y upgrade --security"),
-        ({"autoremove": True}, "-y autoremove"),
-        ({"name": "a", "enablerepo": "x", "disablerepo": ["y"]}, "--disable-repo=y --enable-repo=x -y install a"),
-        ({"name": "a", "exclude": "e", "cacheonly": True}, "--exclude=e --cacheonly -y install a"),
-        ({"name": "a", "enable_plugin": "p", "releasever": "9"}, "--releasever=9 --enable-plugin=p -y install a"),
-        ({"name": "a", "update_cache": True, "disable_excludes": "all"}, "--setopt=disable_excludes=all --refresh -y install a"),
-        ({"name": "a", "install_weak_deps": False, "sslverify": False}, "--setopt=install_weak_deps=0 --setopt=sslverify=0 -y install a"),
-        ({"name": "http://x/a.rpm", "validate_certs": False, "disable_plugin": "q"}, "--setopt=sslverify=0 --disable-plugin=q -y install http://x/a.rpm"),
-    ],
-    ids=str,
-)  # fmt: skip
-def test_the_arguments_for_dnf5(
-    module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: dict[str, Any], words: str
-) -> None:
-    (tmp_path / "dnf5").write_text(PROGRAM.format(top=tmp_path))
-    (tmp_path / "rpm").write_text("#!/bin/sh\nexit 1\n")
-    for name in ("dnf5", "rpm"):
-        (tmp_path / name).chmod(0o755)
-    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
-    for name, extra in (("dnf5", {}), ("dnf", {"use_backend": "dnf5"})):
-        (tmp_path / "log").write_text("")
-        assert module(name, **options, **extra)["changed"] is bool(options.get("download_only") and False)
-        called = (tmp_path / "log").read_text().splitlines()[-1]
-        assert called == f"--setopt=pkg_gpgcheck=1 --setopt=localpkg_gpgcheck=1 {words}"
-
-
 @pytest.fixture
 def key(tmp_path: Path) -> Path:
     """Make a key; returns the file of its public half, armored, and beside it the binary one."""
@@ -268,10 +210,12 @@ def test_rpm_key_checks_the_fingerprint_and_imports(
     monkeypatch.setenv("HOME", str(tmp_path))
     fingerprint = key.with_name("fingerprints").read_text().split()[0]
     assert "not 00" in module("rpm_key", key=key, fingerprint="00")["msg"]
+    assert "not 00" in module("rpm_key", key=key, fingerprint=[fingerprint, "00"])["msg"]
     assert module("rpm_key", key=key, check=True)["changed"] is True
     assert module("rpm_key", key=key, fingerprint=[f"{fingerprint[:20]} {fingerprint[20:]}".lower()])["changed"] is True
     for other in (key, key.with_name("key.gpg"), f"file://{key}", fingerprint[-8:], f"0x{fingerprint}"):
         assert module("rpm_key", key=other)["changed"] is False
+    assert module("rpm_key", key="00000000" + fingerprint[-8:], state="absent")["changed"] is False
     assert module("rpm_key", key=fingerprint[-8:], state="absent", check=True)["changed"] is True
     assert module("rpm_key", key=fingerprint, state="absent")["changed"] is True
     assert module("rpm_key", key=key, state="absent")["changed"] is False
@@ -395,6 +339,35 @@ def test_disable_gpg_check_overrides_the_repository(module: RunModule, repositor
     options = {"name": "baz", "installroot": tmp_path, "conf_file": tmp_path / "dnf.conf", "releasever": "1"}
     assert module("dnf", **options)["failed"]
     assert module("dnf", disable_gpg_check=True, **options)["results"] == ["Installed: baz-1.0-1.noarch"]
+
+
+@REAL
+@pytest.mark.long
+def test_the_key_of_a_repository_is_imported_and_checked(module, repository, key, tmp_path):
+    shutil.copytree(repository / "repo", tmp_path / "repo")
+    macros = [f"_gpg_path {tmp_path}/gpg", "_gpg_name t@example.org", f"__gpg {shutil.which('gpg')}"]
+    package = next(tmp_path.rglob("baz-*.rpm"))
+    subprocess.run(["rpmsign", *(f"--define={macro}" for macro in macros), "--addsign", package], check=True)
+    subprocess.run(["gpgconf", "--homedir", tmp_path / "gpg", "--kill", "all"], check=False)
+    subprocess.run(["createrepo_c", "-q", tmp_path / "repo"], check=True)
+    options = {"installroot": tmp_path / "root", "conf_file": tmp_path / "dnf.conf", "releasever": "1"}
+    (tmp_path / "dnf.conf").write_text(CONF.format(top=tmp_path))
+    assert "is not installed" in module("dnf", name="baz", **options)["msg"]
+    (tmp_path / "dnf.conf").write_text(CONF.format(top=tmp_path) + f"gpgkey=file://{key}\n")
+    assert module("dnf", name="baz", **options)["results"] == ["Installed: baz-1.0-1.noarch"]
+    assert "is not signed" in module("dnf", name="foo", **options)["msg"]
+
+
+@REAL
+@pytest.mark.long
+def test_a_lock_is_reported_and_a_plugin_may_print(module, repository, tmp_path):
+    (tmp_path / "chatty.py").write_text("print('This system is not registered.')")
+    conf = CONF.format(top=repository).replace("pluginpath=/nonexistent", f"pluginpath={tmp_path}")
+    (tmp_path / "dnf.conf").write_text(conf)
+    options = {"installroot": tmp_path, "conf_file": tmp_path / "dnf.conf", "releasever": "1", "lock_timeout": 0}
+    assert module("dnf", name="baz", check=True, **options)["changed"]
+    Path(f"{tmp_path}{repository}/cache/metadata_lock.pid").write_text(str(os.getpid()))
+    assert f"already locked by {os.getpid()} (lock_timeout" in module("dnf", name="baz", **options)["msg"]
 
 
 @REAL

@@ -92,7 +92,6 @@ esac
 """
 SEBOOLEAN = {
     "getsebool": 'echo "b --> $(cat $TOP/boolean)"\n',
-    "semanage": 'printf "b   (%s   ,   off)  text\\n" $(cat $TOP/boolean)\n',
     "setsebool": "echo ${1#*=} > $TOP/boolean\n",
 }
 SELINUX = {"setenforce": "printf %s $1 > $TOP/enforce\n"}
@@ -429,7 +428,7 @@ ELSEWHERE = {
     "apt": "test_lab",
     "apt_key": "test_rpm",
     "dnf": "test_rpm",
-    "dnf5": "test_rpm",
+    "dnf5": "test_dnf5",
     "group": "test_lab",
     "rpm_key": "test_rpm",
     "service": "test_lab",

@@ -42,6 +42,20 @@ def test_after_apply_and_destroy_the_host_is_as_before(lab) -> None:
     assert set(lab.exec("h3", STATE).splitlines()) == before
 
 
+def test_apt_removes_packages_and_keeps_a_held_one(lab) -> None:
+    def pyplay(command: str) -> str:
+        run = lab.pyplay(command, "-i", lab.inventory(hosts="h3"), "site.yml", "--auto-approve")
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    lab("reset", "h3")
+    lab.write("site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [apt: {name: [jq, tree]}]}")
+    pyplay("apply")
+    lab.exec("h3", "apt-mark hold jq", check=True)
+    assert "apt refuses to remove it: E: Held packages" in pyplay("destroy")
+    assert lab.exec("h3", "jq -n 1; command -v tree; grep -c '^Remove: tree' /var/log/apt/history.log") == "1\n1\n"
+
+
 def test_a_resource_wanted_under_another_name_of_the_machine_stays(lab) -> None:
     def pyplay(hosts: str, *words: str) -> str:
         twin = {"name": "twin", **{name: f"{{{{ {name} }}}}" for name in REACHING}}

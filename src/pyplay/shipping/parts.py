@@ -29,6 +29,7 @@ if TYPE_CHECKING:
 
 REMOTE_DIRECTORY = Path(__file__).resolve().parent.parent / "remote"
 """The directory of pyplay's own host-side files, including its `ansible.module_utils`."""
+_FOR_ANOTHER_PYTHON = "pyplay.remote.module_utils.packaging.dnf4"  # so the host needs its source
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +67,8 @@ class Part:
         source = _read_file(file)
         digest = sha256(source).hexdigest()[:32]
         prepared = prepare_source(file, source, digest, path, name if package else name.rpartition(".")[0])
-        return cls(name, path, package, source, digest, prepared.packed, prepared.code, prepared)
+        code = b"" if name == _FOR_ANOTHER_PYTHON else prepared.code
+        return cls(name, path, package, source, digest, prepared.packed, code, prepared)
 
 
 class PartLibrary:

@@ -154,7 +154,12 @@ class RemovalCall:
 
     def _item(self, removal: Removal) -> dict[str, Any]:
         undo_data = undo_data_of(self._ledger, removal)
-        return item_for(removal, undo_data, untrusted_creator(removal, undo_data)) | {"diff": self._diff}
+        item = item_for(removal, undo_data, untrusted_creator(removal, undo_data)) | {"diff": self._diff}
+        if removal.key.kind == "package":  # these decide which packages dnf protects
+            arguments = self._arguments(removal) or {}
+            names = ("conf_file", "releasever", "disable_excludes", "use_backend")
+            item["options"] = {name: str(arguments[name]) for name in names if arguments.get(name)}
+        return item
 
     def _arguments(self, removal: Removal) -> Mapping[str, Any] | None:
         """Return the arguments of the call that made the resource, or None if they cannot be decrypted.

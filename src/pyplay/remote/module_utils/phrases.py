@@ -16,6 +16,8 @@ APT_LOCKED = "Failed to lock apt for exclusive operation"
 APT_UPDATE_FAILED = "Failed to update apt cache"
 NO_SELECTION = "Failed to find package '%s' to perform selection '%s'."  # compared whole: add nothing to it
 DNF_NO_PACKAGE = "Failed to install some of the specified packages"
+DNF_UNSOLVED = "Depsolve Error occurred:"
+DNF_SIGNATURE = "Failed to validate GPG signature for %s:"
 DNF_CHECK_MODE = "Check mode: No changes made, but would have if not in check mode"
 
 # file, copy, and the modules that edit text

@@ -14,6 +14,16 @@ _SOURCES = ["/etc/yum.repos.d/", "/etc/dnf/", "/var/lib/rpm/"]
 _NEVRA = re.compile(r"(.+)-([^-]+-[^-]+)\.(\w+)$")
 
 
+def parse(root, nevra):
+    """Return the identity and the version of a package. `root` is the identity's prefix."""
+    name, version, architecture = _NEVRA.match(nevra).groups()
+    return _identity(root, name, architecture), version
+
+
+def _identity(root, name, architecture="noarch"):
+    return "%s%s:%s" % (root, name, os.uname().machine if architecture == "noarch" else architecture)
+
+
 class Packages(Survey):
     """The survey for the modules `dnf` and `dnf5`. `noarch` counts as the host's own architecture."""
 
@@ -22,50 +32,67 @@ class Packages(Survey):
     def targets(self):
         """Note what the task asks for, and return no targets yet. `revise` adds them from the module's result."""
         args = self.args
-        self.names = [
-            part.strip() for name in args["name"] for part in name.split(",") if part.strip() not in ("", "*")
-        ]
+        self.names = dnf.split_commas(args["name"])
         self.present, self.latest = args["state"] not in ("absent", "removed"), args["state"] == "latest"
         self.has_side_effects = args["update_cache"] or args["download_only"]
         self.root = "" if args["installroot"] == "/" else self.paths.real(args["installroot"]) + "#"
         return []
 
-    def _identity(self, name, architecture="noarch"):
-        return "%s%s:%s" % (self.root, name, os.uname().machine if architecture == "noarch" else architecture)
-
     def _packages(self, nevras):
-        parts = [match.groups() for match in map(_NEVRA.match, sorted(nevras)) if match]
-        return {self._identity(name, architecture): {"version": version} for name, version, architecture in parts}
+        """Return the attributes of each identity. Of versions that stand side by side, the highest counts."""
+        ordered = sorted(nevras, key=lambda nevra: [int(number) for number in re.findall(r"\d+", nevra)])
+        return {identity: {"version": version} for identity, version in (parse(self.root, each) for each in ordered)}
 
     def revise(self, targets, result):
         """Add the named packages and their affected dependencies."""
         if self.args["list"] is not None or self.args["download_only"]:
             return
-        lines = [line.partition(": ") for line in result.get("results", ())]
-        new, old = (
-            self._packages(text for word, _, text in lines if word == verb) for verb in ("Installed", "Removed")
-        )
-        manager, already_installed, requested = dnf.Dnf(self.module, "", five=False), {}, set()
-        for name in self.names:
-            installed = self._packages(manager.installed(name))
-            already_installed.update(installed)
-            altered = [key for key in {**old, **new} if re.match(self._name_pattern(key), os.path.basename(name))]
+        answer = self.module.notes.get("answer") or self._answer_after_failure()
+        before, new, old = (self._packages(answer[key]) for key in ("before", "installed", "removed"))
+        requested = set()
+        for name in () if self.names == ["*"] else dnf.split_commas(self.args["name"]):  # as `pin` has left them
+            named = self._packages(answer["named"].get(name, ()))
             plain = re.match(r"[\w+.-]+$", name) and (result.get("failed") or not self.present)
-            requested.update(installed or altered or ([self._identity(name)] if plain else []))
-        for identity in sorted(requested.union(new, old)):
-            if identity in new or identity in old:
-                sides = old.get(identity), new.get(identity)
-            else:
-                sides = already_installed.get(identity), already_installed.get(identity, {} if self.present else None)
-            targets.append(self._package(identity, *sides, implied=identity not in requested))
+            requested.update(named or ([_identity(self.root, name)] if plain else []))
+        sides = {identity: (before.get(identity),) * 2 for identity in requested}
+        if self.present:
+            sides.update(dict.fromkeys(requested.difference(before), (None, {})))
+            requested -= old.keys() - new.keys()  # another package replaces them
+        sides.update({identity: (old[identity], None) for identity in old})
+        sides.update({identity: (before.get(identity), new[identity]) for identity in new})
+        self._follow_plan(sides, answer)
+        for identity in sorted(sides):
+            targets.append(self._package(identity, *sides[identity], implied=identity not in requested))
+
+    def _answer_after_failure(self):
+        """Return what is known if dnf lacks one of the packages: which of the others are installed."""
+        argv = ["rpm", "--root", self.root[:-1] or "/", "-qa", "--qf", "%{NEVRA}\\n"]
+        installed = list(filter(_NEVRA.match, self.module.run_command(argv)[1].split()))
+        return {"before": installed, "installed": (), "removed": (), "named": {}}
+
+    def _follow_plan(self, sides, answer):
+        """In the dry run of an apply, describe the same transaction as a plan of pyplay 0.3 does.
+
+        Such a plan lists other unchanged packages, and does not start from the highest of several kernels.
+        """
+        approved = self.module.terms.get("approved")
+        if not (approved and approved["settled"] and self.module.check_mode):
+            return
+        planned = {entry["id"]: entry["before"] for entry in approved["resources"]}
+        installed = {parse(self.root, nevra) for nevra in answer["before"]}
+        staying = dict(installed.difference(parse(self.root, nevra) for nevra in answer["removed"]))
+        for identity, (before, after) in list(sides.items()):
+            start = planned.get(identity)
+            if identity not in planned:
+                if before == after:
+                    del sides[identity]
+            elif identity in staying and ((identity, start["version"]) in installed if start else before != after):
+                sides[identity] = start, start if before == after else after
 
     revise_for_missing = revise
 
     def _name(self, identity):
         return identity[len(self.root) :].rpartition(":")[0]
-
-    def _name_pattern(self, identity):
-        return re.escape(self._name(identity)) + r"($|-\d|[ .<>=])"
 
     def _package(self, identity, before, after, implied):
         needs_solver = self.latest or before != after
@@ -89,7 +116,7 @@ class Packages(Survey):
         pinned = {
             self._name(key): "%s-%s" % (self._name(key), attributes["version"]) for key, attributes in values.items()
         }
-        if self.args["name"] == ["*"]:
-            self.args.update(name=sorted(pinned.values()), state="present")
+        if self.names == ["*"] and self.latest:
+            self.args.update(name=sorted(pinned.values()), state="present", update_only=False)
         elif set(self.names) <= set(pinned) or not (self.latest or self.args["update_only"]):
             self.args.update(name=[pinned.get(name, name) for name in self.names], state="present", update_only=False)

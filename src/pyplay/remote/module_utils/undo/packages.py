@@ -1,7 +1,7 @@
 """Remove exactly the packages that pyplay installed.
 
-This uses dpkg and rpm, which refuse to remove a package that others depend on. apt-get and dnf would remove those other
-packages as well.
+apt-get and dnf remove them, so that their protections, hooks and records apply. Both would also remove whatever depends
+on a package, so each removal is simulated first, and is made only if it affects nothing else.
 
 An `item` describes one package to remove. `take_back` lists its keys.
 """
@@ -9,14 +9,15 @@ An `item` describes one package to remove. `take_back` lists its keys.
 import os
 import re
 
-from pyplay.remote.module_utils import files
-from pyplay.remote.module_utils.packaging import apt
-from pyplay.remote.module_utils.resources import deb
+from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils.module import ModuleFailed
+from pyplay.remote.module_utils.packaging import apt, dnf
+from pyplay.remote.module_utils.resources import deb, rpm
 from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
-_NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)-[^-]+-[^-]+\.(\w+)$", re.MULTILINE)
+_NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)$", re.MULTILINE)
 
 
 def undo(context, items):
@@ -27,24 +28,56 @@ def undo(context, items):
     """
     manager = Dpkg(context) if items[0]["module"] == "apt" else Rpm(context, items)
     to_remove = {item["id"]: item for item in items if manager.has(item["id"])}
-    outcomes = {
-        name: LeftInPlace("it has since been installed explicitly") for name in manager.manually_installed(to_remove)
-    }
+    outcomes = {}
     for name, item in to_remove.items():
         objection = item.get("neighbours") and units.needed_by_service(item, manager.files(name))
         if objection:
             outcomes[name] = objection
     while True:
         to_remove = {name: item for name, item in to_remove.items() if name not in outcomes}
-        needed = manager.needed(set(to_remove)) if to_remove else {}
-        if not needed:
+        objections = _objections(manager, to_remove) if to_remove else {}
+        if not objections:
             break
-        for name, users in needed.items():
-            outcomes[name] = LeftInPlace("the package %s needs it" % min(users), sorted(users))
+        outcomes.update(objections)
     if to_remove:
         outcomes.update(manager.remove(to_remove))
     context.gone.update(to_remove if context.check else ())
     return [outcomes.get(item["id"], GONE) for item in items]
+
+
+def _objections(manager, to_remove):
+    """Return a LeftInPlace for some packages that must stay, or nothing if all in `to_remove` can go together."""
+    needed = manager.needed(set(to_remove))
+    if needed:
+        return {
+            name: LeftInPlace("the package %s needs it" % min(users), sorted(users)) for name, users in needed.items()
+        }
+    try:
+        explicit = _simulate(manager, to_remove, to_remove)
+    except LeftInPlace as refusal:
+        return _refusals(manager, sorted(to_remove), to_remove, refusal)
+    adopted = [name for name, item in to_remove.items() if item["implied"] and name in explicit]
+    return dict.fromkeys(adopted, LeftInPlace("it has since been installed explicitly"))
+
+
+def _simulate(manager, names, to_remove):
+    """Return the `names` that were installed explicitly. Raises LeftInPlace unless only `to_remove` is affected."""
+    affected, explicit = manager.simulate(names)
+    others = sorted(affected.difference(to_remove, manager.context.gone))
+    if others:
+        raise LeftInPlace("its removal would affect the package %s" % others[0], others)
+    return explicit
+
+
+def _refusals(manager, names, to_remove, refusal):
+    """Return the `names` that cause the `refusal` of them all, each with its own reason."""
+    causes, middle = {}, len(names) // 2
+    for half in (names[:middle], names[middle:]) if middle else ():
+        try:
+            _simulate(manager, half, to_remove)
+        except LeftInPlace as error:
+            causes.update(_refusals(manager, half, to_remove, error))
+    return causes or dict.fromkeys(names, refusal)
 
 
 def _names(text, separator):
@@ -56,12 +89,14 @@ class Dpkg:
 
     def __init__(self, context):
         self.context, self.provides, self.depends, self.names = context, {}, {}, {}
-        database = deb.Database()
+        self.database, self.gone = deb.Database(), []
         form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\n"
         for line in self._query("-W", "-f", form).splitlines():
             status, name, provides, depends = line.split("\t")
-            identity = database.identity(name)
-            if status not in ("not-installed", "config-files") and identity not in context.gone:
+            identity = self.database.identity(name)
+            if identity in context.gone:
+                self.gone.append(identity)
+            elif status not in ("not-installed", "config-files"):
                 self.names[identity], self.provides[identity] = name, _names(name + "," + provides, ",")
                 self.depends[identity] = [_names(choices, "|") for choices in depends.split(",")]
 
@@ -77,10 +112,23 @@ class Dpkg:
         return self._query("-L", self.names[identity]).splitlines()
 
     @staticmethod
-    def manually_installed(to_remove):
-        """Return the packages that pyplay installed as dependencies, but that have since been marked as manual."""
+    def _apt_get(*arguments):
+        settings = ["-o", "APT::Get::AutomaticRemove=false", "-o", "APT::Get::Purge=false"]
+        return apt.run_when_unlocked(["apt-get", "--yes", *settings, *arguments], 60)
+
+    def simulate(self, identities):
+        """Return the packages that a removal affects, and those of them that are marked as manual.
+
+        Raises LeftInPlace if the removal is refused.
+        """
+        if any(name.startswith("linux-image-%s:" % os.uname().release) for name in identities):
+            raise LeftInPlace("it is the running kernel")  # its package asks about that only on a terminal
+        rc, out, err = self._apt_get("--simulate", "remove", "--", *identities, *self.gone)
+        if rc:
+            raise LeftInPlace("apt refuses to remove it: %s" % " ".join(err.split()))
+        affected = set(map(self.database.identity, re.findall(r"^(?:Remv|Purg|Inst) (\S+)", out, re.MULTILINE)))
         automatic = apt.automatic()
-        return [name for name, item in to_remove.items() if item["implied"] and name.partition(":")[0] not in automatic]
+        return affected, {name for name in affected if name.partition(":")[0] not in automatic}
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""
@@ -94,13 +142,17 @@ class Dpkg:
         """Remove packages, purging them if that deletes no other data. Return the outcomes."""
         outcomes = {name: self._reason_not_to_purge(item) or DONE for name, item in to_remove.items()}
         purged = [name for name in to_remove if outcomes[name] == DONE]
-        for option, names in (("--remove", sorted(to_remove)), ("--purge", purged)):
-            if names and not self.context.check:
-                argv = ["dpkg", option, "--"] + [self.names[name] for name in names]
-                rc, _, err = apt.run_when_unlocked(argv, 60)
-                if rc:
-                    self.context.module.fail("dpkg %s failed: %s" % (option, " ".join(err.split())))
+        if not self.context.check:
+            self._check("apt-get remove", self._apt_get("remove", "--", *to_remove))
+            if purged:  # apt no longer knows a removed package that is in no repository and has left no files
+                argv = ["dpkg", "--purge", "--"] + [self.names[name] for name in purged]
+                self._check("dpkg --purge", apt.run_when_unlocked(argv, 60))
         return outcomes
+
+    def _check(self, command, outcome):
+        rc, _, err = outcome
+        if rc:
+            self.context.module.fail("%s failed: %s" % (command, " ".join(err.split())))
 
     def _reason_not_to_purge(self, item):
         """Return why a package's configuration must be kept, or None if it can be purged."""
@@ -122,57 +174,73 @@ class Dpkg:
 
 
 class Rpm:
-    """The packages of a system with rpm. All `items` must have the same installroot."""
+    """The packages of a system with dnf. All `items` must have the same installroot and options."""
 
     def __init__(self, context, items):
         self.context, self.root = context, items[0]["id"].rpartition("#")[0]
-        versions = {item["id"]: item["applied"].get("version", "").rpartition(":")[2] for item in items}
-        installed = {}
-        for identity, version, name in self._query("-a"):
-            installed.setdefault(identity, {})[version] = name
-        self.names = {
-            identity: name
-            for identity, by_version in installed.items()
-            for version, name in by_version.items()
-            if len(by_version) == 1 or version == versions.get(identity)  # kernels are installed side by side
-        }
+        self.options = dict(items[0].get("options") or {}, installroot=self.root or "/")
+        if items[0]["module"] == "dnf5":
+            self.options["use_backend"] = "dnf5"
+        if not os.path.exists(self.options.get("conf_file", "")):
+            self.options["conf_file"] = None
+        self.versions = {}
+        for nevra in self._query("-a"):
+            self.versions.setdefault(self._identity(nevra), []).append(nevra)
 
-    def _run(self, *arguments, check=False):
-        return self.context.module.run_command(["rpm", "--root", self.root or "/", *arguments], check=check)
+    def _run(self, *arguments):
+        return self.context.module.run_command(["rpm", "--root", self.root or "/", *arguments])
 
-    def _identity(self, name, architecture):
-        own = os.uname().machine if architecture == "noarch" else architecture
-        return "%s%s:%s" % (self.root and self.root + "#", name, own)
+    def _identity(self, nevra):
+        return rpm.parse(self.root and self.root + "#", nevra)[0]
 
     def _query(self, *arguments):
-        out = self._run("-q", "--qf", "%{NAME}\\t%{VERSION}-%{RELEASE}\\t%{ARCH}\\n", *arguments)[1]
-        rows = [tuple(line.split("\t")) for line in out.splitlines() if "\t" in line]
-        return [(self._identity(row[0], row[2]), row[1], "%s-%s.%s" % row) for row in rows]
+        rc, out, _ = self._run("-q", "--qf", "%|ARCH?{%{NEVRA}}|\\n", *arguments)  # keys have no architecture
+        return [] if rc else out.split()
+
+    def _nevras(self, identities):
+        return [nevra for identity in identities for nevra in self.versions.get(identity, ())]
 
     def has(self, identity):
         """Whether a package is installed."""
-        return identity in self.names
+        return identity in self.versions
 
     def files(self, identity):
         """Return the paths that a package has installed."""
-        return [self.root + path for path in self._run("-ql", self.names[identity])[1].splitlines()]
-
-    @staticmethod
-    def manually_installed(_to_remove):
-        """Return [], because rpm does not record why a package was installed."""
-        return []
+        return [self.root + path for path in self._run("-ql", *self.versions[identity])[1].splitlines()]
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""
-        names = [self.names[package] for package in to_remove | self.context.gone if package in self.names]
         users = {}
-        for capability, name, architecture in _NEEDED.findall(self._run("-e", "--test", *names)[2]):
-            for identity, _, _ in self._query("--whatprovides", capability):
-                users.setdefault(identity, set()).add(self._identity(name, architecture))
+        for capability, user in _NEEDED.findall(
+            self._run("-e", "--test", *self._nevras(to_remove | self.context.gone))[2]
+        ):
+            for provider in self._query("--whatprovides", capability):
+                users.setdefault(self._identity(provider), set()).add(self._identity(user))
         return {identity: dependents for identity, dependents in users.items() if identity in to_remove}
+
+    def simulate(self, identities):
+        """Return the packages that a removal affects, and those that a user has asked for.
+
+        Raises LeftInPlace if the removal is refused.
+        """
+        if any(len(self.versions[identity]) > 1 for identity in identities):
+            raise LeftInPlace("several versions of it are installed side by side")
+        try:
+            answer = dnf.remove(
+                self.context.module, self._nevras({*identities, *self.context.gone}), self.options, True
+            )
+        except ModuleFailed as error:
+            _, is_refused, reason = str(error).partition(phrases.DNF_UNSOLVED)
+            if is_refused:
+                raise LeftInPlace("dnf refuses to remove it: %s" % " ".join(reason.split())) from None
+            raise
+        affected = set(map(self._identity, answer["removed"] + answer["installed"]))
+        if not affected.issuperset(identities):
+            raise LeftInPlace("dnf's settings exclude it")
+        return affected, set(map(self._identity, answer["explicit"]))
 
     def remove(self, to_remove):
         """Remove packages, and return the outcomes. rpm saves configuration files that were edited."""
         if not self.context.check:
-            self._run("-e", *(self.names[name] for name in to_remove), check=True)
+            dnf.remove(self.context.module, self._nevras(to_remove), self.options, False)
         return dict.fromkeys(to_remove, DONE)

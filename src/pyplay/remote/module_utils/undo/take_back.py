@@ -10,6 +10,7 @@ The argument `items` lists the resources. Each item has these keys:
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
+- `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
 - `diff`: whether check mode reports how the text of the file changes.
 - `neighbours`: the resources that must stay intact. These are services, or other parts of the same file. Many
@@ -44,10 +45,12 @@ _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/syst
 
 
 def _batches(items):
-    """Group consecutive packages that have the same module and installroot. Every other item is a batch of its own."""
+    """Group consecutive packages that have the same module, installroot and options. Other items stand alone."""
 
     def key(item):
-        return (item["module"], item["id"].rpartition("#")[0]) if item["kind"] == "package" else id(item)
+        if item["kind"] != "package":
+            return id(item)
+        return item["module"], item["id"].rpartition("#")[0], item.get("options")
 
     return [list(batch) for _, batch in itertools.groupby(items, key)]
 

@@ -1,0 +1,99 @@
+"""Applies, prunes and undos of packages under real dnf, in an installroot."""
+
+import json
+import os
+import runpy
+from pathlib import Path
+
+import pytest
+from rpm_repositories import PROGRAMS, build, index, installed, run, use_own_database
+
+from pyplay.remote.module_utils.module import call
+
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.needs(*PROGRAMS),
+    pytest.mark.skipif(os.geteuid() != 0, reason="needs root"),
+]
+KERNEL = ["Provides: installonlypkg(kernel)"]
+
+
+@pytest.fixture(scope="module")
+def repository(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("rpm") / "repository"
+    packages = {"kernel-1": KERNEL, "kernel-2": KERNEL, "sudo-1": ["Requires: pam"], "gcc-1": ["Requires: cpp"]}
+    build(directory, packages | {"pam-1": [], "cpp-1": [], "make-1": [], "make-2": []})
+    index(directory, {"dev": {"gcc": "mandatory"}})
+    return directory
+
+
+class Host:
+    """A root that has kernel 1, and whose dnf protects sudo."""
+
+    def __init__(self, pyplay, repository):
+        self.pyplay, self.root, self.conf = pyplay, pyplay.root / "root", pyplay.root / "dnf.conf"
+        self.conf.write_text(f"[t]\nbaseurl=file://{repository}\n[main]\nreposdir=/none\nprotected_packages=sudo\n")
+        self.options = {"installroot": str(self.root), "conf_file": str(self.conf), "releasever": "9"}
+        self.options["disable_gpg_check"] = True
+        run("rpm", "--root", self.root, "-i", repository / "kernel-1.rpm")
+
+    def dnf(self, *words):
+        return run("dnf", "-y", "-c", self.conf, "--installroot", self.root, "--releasever=9", *words)
+
+    def command(self, *words):
+        done = self.pyplay(*words, "--auto-approve")
+        assert done.code == 0, done.out + done.err
+        return done.out
+
+    def apply(self, *calls):
+        tasks = [{"name": "Packages", "dnf": each | self.options} for each in calls]
+        self.pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+        return self.command("apply", "site.yml", "--prune")
+
+
+@pytest.fixture
+def host(pyplay, repository, monkeypatch):
+    use_own_database(pyplay.root / "home", monkeypatch)
+    return Host(pyplay, repository)
+
+
+def test_a_prune_keeps_what_dnf_protects_and_a_newer_kernel(host):
+    host.apply({"name": ["sudo", "kernel", "make"], "state": "latest"})
+    assert "protected packages: sudo" in host.apply()
+    assert installed(host.root) == ["kernel-1", "kernel-2", "pam-1", "sudo-1"]
+    assert "Removed make-2" in host.dnf("history", "info", "last")
+
+
+def test_a_prune_keeps_what_is_excluded_or_was_marked_by_hand(host):
+    host.apply({"name": ["gcc", "make"]})
+    host.dnf("mark", "install", "cpp")
+    host.conf.write_text(host.conf.read_text() + "exclude=make\n")
+    assert "dnf's settings exclude it" in host.apply()
+    assert installed(host.root) == ["cpp-1", "kernel-1", "make-2"]
+
+
+@pytest.mark.parametrize("name", ["@The dev group", "gcc >= 1", "/opt/gcc"])
+def test_the_packages_of_a_name_stay_until_its_task_goes(host, name):
+    host.apply({"name": name})
+    assert "Nothing to do" in host.apply({"name": name})
+    assert installed(host.root) == ["cpp-1", "gcc-1", "kernel-1"]
+    host.apply()
+    assert installed(host.root) == ["kernel-1"]
+
+
+def test_an_upgrade_is_undone(host):
+    host.dnf("install", "make-1")
+    host.apply({"name": "make", "state": "latest"})
+    assert installed(host.root) == ["kernel-1", "make-2"]
+    host.command("undo", "last")
+    assert installed(host.root) == ["kernel-1", "make-1"]
+
+
+def test_a_plan_of_0_3_that_creates_a_second_kernel_is_applied(host):
+    module = runpy.run_path(str(Path(__file__).parents[3] / "modules/dnf.py"))
+    entry = {"kind": "package", "id": f"{host.root}#kernel:{os.uname().machine}", "change": "create", "before": None}
+    entry |= {"after": {"version": "2-1"}, "moving": ["version"]}
+    approved = {"changed": True, "settled": True, "allow_newer": False, "resources": [entry]}
+    terms = {"survey": "pyplay.remote.module_utils.resources.rpm.Packages", "approved": approved}
+    args = host.options | {"name": "kernel", "state": "latest", "_ansible_terms": terms}
+    assert call(module["run"], module["OPTIONS"], args)["_resources"][0]["change"] == "update"
