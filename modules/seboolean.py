@@ -37,13 +37,32 @@ def current_value(module):
 
 
 def persistent_value(module):
-    """Return the boolean's persistent value, or None if semanage does not list the boolean."""
-    _, out, _ = module.run_command([module.find_program("semanage", required=True), "boolean", "-l", "-n"], check=True)
-    for line in out.splitlines():
-        match = re.match(r"(\S+)\s+\(\s*(on|off)\s*,\s*(on|off)\s*\)", line)
-        if match and match.group(1) == module.args["name"]:
-            return match.group(3) == "on"
-    return None
+    """Return the boolean's value in the stored policy, or None if that cannot be read.
+
+    This asks libsemanage, which setsebool needs too. Most hosts lack the program semanage.
+    Source: semanage_bool(3).
+    """
+    import ctypes  # noqa: PLC0415  # only for `persistent`
+
+    for version in (2, 1):
+        try:
+            library = ctypes.CDLL("libsemanage.so.%d" % version)
+        except OSError:
+            continue
+        break
+    else:
+        return None
+    library.semanage_handle_create.restype = ctypes.c_void_p
+    handle, key, boolean = ctypes.c_void_p(library.semanage_handle_create()), ctypes.c_void_p(), ctypes.c_void_p()
+    if not handle:
+        return None
+    library.semanage_msg_set_callback(handle, None, None)
+    if library.semanage_is_managed(handle) > 0 and library.semanage_connect(handle) >= 0:
+        if library.semanage_bool_key_create(handle, module.args["name"].encode(), ctypes.byref(key)) >= 0:
+            library.semanage_bool_query(handle, key, ctypes.byref(boolean))
+        library.semanage_disconnect(handle)
+    library.semanage_handle_destroy(handle)
+    return bool(library.semanage_bool_get_value(boolean)) if boolean else None
 
 
 def run(module):
@@ -58,13 +77,8 @@ def run(module):
         changed = changed or persistent_value(module) != state
     if changed and not module.check_mode:
         value = "%s=%s" % (args["name"], "on" if state else "off")
-        if current is None:
-            module.run_command(
-                ["semanage", "boolean", "-N", "-m", "--on" if state else "--off", args["name"]], check=True
-            )
-        else:
-            setsebool = module.find_program("setsebool", required=True)
-            module.run_command([setsebool] + (["-P"] if args["persistent"] else []) + [value], check=True)
+        flags = (["-P"] if args["persistent"] else []) + (["-N"] if current is None else [])  # -N: load no policy
+        module.run_command([module.find_program("setsebool", required=True), *flags, value], check=True)
     return {"changed": changed, "name": args["name"], "state": state, "persistent": args["persistent"]}
 
 

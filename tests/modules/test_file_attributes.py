@@ -53,6 +53,13 @@ def label(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Callable[[Path], s
     return lambda path: read(str(path), SELINUX, follow_symlinks=False).rstrip(b"\0").decode()
 
 
+def test_a_new_file_gets_the_label_of_the_policy(module, label, tmp_path):
+    (tmp_path / "old").write_text("x")
+    for name in ("old", "new"):
+        module("lineinfile", path=tmp_path / name, line="a", create=True)
+    assert (label(tmp_path / "old"), label(tmp_path / "new")) == (NEW, POLICY)
+
+
 @pytest.mark.parametrize(
     ("options", "expected"),
     [

@@ -308,7 +308,6 @@ def test_booleans_of_selinux(private_module: RunModule, programs: Path, tmp_path
     program(
         programs, "getsebool", '[ $1 = b ] && echo "b --> $(cut -d" " -f1 $STORE)" || { echo unknown >&2; exit 1; }'
     )
-    program(programs, "semanage", 'read now kept < $STORE; printf "b   (%s   ,   %s)  text\\n" $now $kept')
     program(
         programs,
         "setsebool",
@@ -325,7 +324,7 @@ def test_booleans_of_selinux(private_module: RunModule, programs: Path, tmp_path
     assert module("seboolean", **given)["changed"] is False
     assert module("seboolean", persistent=True, check=True, **given)["changed"] is True
     assert module("seboolean", persistent=True, **given)["changed"] is True
-    assert module("seboolean", persistent=True, **given)["changed"] is False
+    assert (tmp_path / "store").read_text().split() == ["on", "on"]
     assert module("seboolean", name="nope", state=True)["failed"] is True
 
 

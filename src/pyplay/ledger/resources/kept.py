@@ -8,6 +8,7 @@ The keys are:
   original value may have been changed by hand.
 - `content`: the file's previous content, packed. False if it was too large, or had already been overwritten by hand.
 - `written`: the digest of the content that pyplay last wrote to the file.
+- `label`, `new_label`: the previous SELinux context of a path, and the one that pyplay last gave it.
 - `recursive`: set if a directory was changed together with what it holds, of which nothing is saved.
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.
@@ -46,6 +47,8 @@ PLACE = "place"
 _MAX_LENGTHS = {
     "content": 1_500_000,
     "written": 40,
+    "label": 8_192,
+    "new_label": 8_192,
     "recursive": 0,
     "live": 8_192,
     "configured": 0,
@@ -112,8 +115,8 @@ def merge_undo_data(older: JsonObject, newer: JsonObject) -> dict[str, Any]:
     kept = {**newer, **older}
     if "written" in older and "content" not in older:  # pyplay created the file, so there is no content to restore
         kept.pop("content", None)
-    if "written" in newer:
-        kept["written"] = newer["written"]
+    for name in newer.keys() & {"written", "new_label"}:
+        kept[name] = newer[name]
     if "altered" in newer:
         kept["altered"] = merged_or_latest({**older.get("altered", {}), **newer["altered"]}, newer["altered"])
     for name in newer.keys() & {"users", "owners"}:

@@ -24,6 +24,8 @@ CHUNK = 1 << 18
 SMALL_DIGEST = 1 << 13
 """Data below this size is hashed with Python's built-in SHA-1, because loading OpenSSL takes 2 ms on a host."""
 _SELINUX = "security.selinux"
+POLICY_CONTEXT = ("_default",) * 4
+"""As a wanted context: the one that the SELinux policy has for the path."""
 _ACL = "system.posix_acl_access"
 _PROC_FD = "/proc/self/fd/"  # a path in this directory refers to the open file itself, even if that is a symlink
 _CANNOT_RENAME = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, errno.ETXTBSY)
@@ -204,7 +206,8 @@ def default_context(path: str) -> object:
     program = process.find("matchpathcon")
     if program is None:
         return None
-    rc, out, _ = process.run([program, "-n", path])
+    parent, name = os.path.split(path.rstrip("/") or "/")  # the parent may be one of our own file descriptors
+    rc, out, _ = process.run([program, "-n", "-N", os.path.join(os.path.realpath(parent), name)])
     parts = out.strip().split(":", 3)
     return parts if rc == 0 and len(parts) > 2 else None
 
@@ -978,9 +981,19 @@ class Replacement:
         temporary_stat = os.fstat(self.fd)
         mode = 0o666 & ~current_umask() if initial_mode is None else initial_mode
         group = temporary_stat.st_gid if gid is None else gid
+        if selinux_enabled():
+            self._label_new_file()
         self._set_attributes(
             "", os.stat_result((mode, 0, 0, 1, temporary_stat.st_uid, group, 0, 0, 0, 0)), initial_mode, changes
         )
+
+    def _label_new_file(self) -> None:
+        """Give the temporary file the context that the policy has for the target. It has inherited its directory's."""
+        try:
+            _apply_context(descriptor_path(self.fd, self.temporary), POLICY_CONTEXT, Changes(), False, self.target)
+        except OSError as error:
+            if error.errno != errno.EOPNOTSUPP:  # the mount decides the context
+                raise
 
     def _set_attributes(self, source: str, file_stat: object, initial_mode: object, changes: Changes) -> None:
         """Set the temporary file's attributes: those in `self.wanted`, and for the rest those of another file.

@@ -27,7 +27,15 @@ def undo(context, item):
         if item["former"] is None:
             return _remove(target, item)
         former, lost = _within_reach(item["former"], item["applied"] or {})
+        label = ":".join(files.read_context(target.handle.name) or ()) if target.handle else ""
         outcome = _restore(target, dict(item, former=former))
+        if item["kept"].get("label", label) != label and files.selinux_enabled():
+            if label == item["kept"].get("new_label"):
+                wanted = files.WantedAttributes(context=item["kept"]["label"].split(":", 3))
+                files.apply(target.name, wanted, context.check, target.path, target.parent)
+                outcome = DONE
+            else:
+                lost.append("its SELinux context, which has changed since")
     if item["kept"].get("recursive"):
         lost.append("what it holds")
     reason = lost and "cannot be undone: " + ", ".join(lost)

@@ -46,6 +46,8 @@ class UndoRecorder:
             for target in targets
             if target.kind == "path" and _may_lose_content(target)
         }
+        labelled = [target for target in targets if target.kind == "path"] if files.selinux_enabled() else []
+        self.labels = {target.identity: files.read_context(target.identity) for target in labelled}
         self.extra_state = {(target.kind, target.identity): survey.state_to_save(target) for target in own}
 
     def _read_parts_file(self):
@@ -88,6 +90,10 @@ class UndoRecorder:
         undo_data = {"written": new} if new and new != old else {}
         if entry["before"] and entry["after"] and entry["id"] + "/" in entry.get("writes", ()):
             undo_data["recursive"] = True
+        label = self.labels.get(entry["id"])
+        new_label = label and files.read_context(entry["id"])
+        if label != new_label:
+            undo_data.update(label=":".join(label), new_label=":".join(new_label or ()))
         if old and old != new:
             data = self.contents.get(entry["id"])
             undo_data["content"] = pack(data) if data is not None and files.digest_of(data) == old else False
