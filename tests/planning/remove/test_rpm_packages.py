@@ -89,7 +89,7 @@ def test_an_upgrade_is_undone(host):
     assert installed(host.root) == ["kernel-1", "make-1"]
 
 
-def test_a_plan_of_0_3_that_creates_a_second_kernel_is_applied(host):
+def test_a_plan_of_0_4_that_creates_a_second_kernel_is_applied(host):
     module = runpy.run_path(str(Path(__file__).parents[3] / "modules/dnf.py"))
     entry = {"kind": "package", "id": f"{host.root}#kernel:{os.uname().machine}", "change": "create", "before": None}
     entry |= {"after": {"version": "2-1"}, "moving": ["version"]}

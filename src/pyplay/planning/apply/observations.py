@@ -51,6 +51,8 @@ class Observation(NamedTuple):
         """
         ignored = () if self.step.settled or strict else (FILE_CONTENT,)
         old, new = _without(self.state, ignored), _without(now, ignored)
+        if "side_by_side" in (new or ()) and "side_by_side" not in (old or ()):
+            return []  # a plan of pyplay 0.4 shows a second kernel as a creation; the task's own check compares it
         if old is None:
             lines = [] if new is None else ["it has been created since the plan"]
         elif new is None:

@@ -24,7 +24,7 @@ def split_commas(items: list) -> list:
 def ask(module: object, request: dict, clock: object = time) -> dict:
     """Return dnf's answer to `request`, which holds `check` and the module's options. Raises ModuleFailed.
 
-    The answer to `list` has `rows`. Any other has `notes` for the result, and these lists of NEVRAs:
+    The answer to `list` has `rows`. Any other has `changed` and `notes` for the result, and these lists of NEVRAs:
 
     - `before`: all that were installed.
     - `installed`, `removed`: the transaction.
@@ -124,11 +124,11 @@ def run(module: object, clock: object = time) -> dict:
     verb = "Downloaded" if request["download_only"] else "Installed"
     changes = ["%s: %s" % (verb, nevra) for nevra in sorted(set(answer["installed"]))]
     changes += ["Removed: %s" % nevra for nevra in sorted(set(answer["removed"]))]
-    if changes:
+    if answer["changed"]:
         msg = phrases.DNF_CHECK_MODE if module.check_mode else ""
     else:
         msg = "Cache updated" if request["update_cache"] and not request["name"] else "Nothing to do"
-    result = {"changed": bool(changes), "msg": msg, "rc": 0, "results": answer["notes"] + changes}
+    result = {"changed": answer["changed"], "msg": msg, "rc": 0, "results": answer["notes"] + changes}
     if module.diff and changes:
         result["diff"] = {"prepared": "\n".join(changes)}
     return result

@@ -257,10 +257,11 @@ def change(base: Any, request: dict) -> dict:
     before = base.sack.query(flags=dnf.query.hawkey.IGNORE_EXCLUDES).installed().run()
     goal = Goal(base, request)
     goal.add_all(request["name"])
-    base.resolve(allow_erasing=goal.absent or request["allowerasing"])
+    changed = bool(base.resolve(allow_erasing=goal.absent or request["allowerasing"]))
     new, old = sorted(base.transaction.install_set), base.transaction.remove_set
     relevant = {*before, *new}
     answer = {
+        "changed": changed,  # also if dnf only records another reason for a package
         "before": [str(package) for package in before],
         "installed": [str(package) for package in new],
         "removed": [str(package) for package in old],
@@ -268,7 +269,7 @@ def change(base: Any, request: dict) -> dict:
         "named": {name: [str(each) for each in meant if each in relevant] for name, meant in goal.meant.items()},
         "notes": goal.notes,
     }
-    if (new or old) and not request["check"]:
+    if changed and not request["check"]:
         if base.conf.destdir:
             os.makedirs(base.conf.destdir, exist_ok=True)
         base.download_packages(new)

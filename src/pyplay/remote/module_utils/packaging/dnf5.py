@@ -156,6 +156,7 @@ class Dnf5:
             wanted = set(map(identify, matches + members if spec.startswith("@") else matches))
             named[spec] = [str(package) for package in before + self.new if identify(package) in wanted]
         return {
+            "changed": bool(self.new or self.old),
             "before": [str(package) for package in before],
             "installed": [str(package) for package in self.new],
             "removed": [str(package) for package in self.old],

@@ -5,6 +5,7 @@ The identity is `NAME:ARCHITECTURE`, or `ROOT#NAME:ARCHITECTURE` if the task has
 
 import os
 import re
+from collections import Counter
 
 from pyplay.remote.module_utils.packaging import dnf
 from pyplay.remote.module_utils.resources.survey import Survey
@@ -49,6 +50,11 @@ class Packages(Survey):
             return
         answer = self.module.notes.get("answer") or self._answer_after_failure()
         before, new, old = (self._packages(answer[key]) for key in ("before", "installed", "removed"))
+        staying = set(answer["before"]).difference(answer["removed"]).union(answer["installed"])
+        counts = Counter(parse(self.root, nevra)[0] for nevra in staying)
+        for identity in before:
+            if counts[identity] > 1:
+                before[identity]["side_by_side"] = True
         requested = set()
         for name in () if self.names == ["*"] else dnf.split_commas(self.args["name"]):  # as `pin` has left them
             named = self._packages(answer["named"].get(name, ()))
@@ -71,7 +77,7 @@ class Packages(Survey):
         return {"before": installed, "installed": (), "removed": (), "named": {}}
 
     def _follow_plan(self, sides, answer):
-        """In the dry run of an apply, describe the same transaction as a plan of pyplay 0.3 does.
+        """In the dry run of an apply, describe the same transaction as a plan of pyplay 0.4 does.
 
         Such a plan lists other unchanged packages, and does not start from the highest of several kernels.
         """
@@ -80,14 +86,15 @@ class Packages(Survey):
             return
         planned = {entry["id"]: entry["before"] for entry in approved["resources"]}
         installed = {parse(self.root, nevra) for nevra in answer["before"]}
-        staying = dict(installed.difference(parse(self.root, nevra) for nevra in answer["removed"]))
         for identity, (before, after) in list(sides.items()):
             start = planned.get(identity)
             if identity not in planned:
                 if before == after:
                     del sides[identity]
-            elif identity in staying and ((identity, start["version"]) in installed if start else before != after):
-                sides[identity] = start, start if before == after else after
+            elif "side_by_side" in (before or ()) and "side_by_side" not in (start or ()):
+                was_true = (identity, start["version"]) in installed if start else before != after
+                if was_true:
+                    sides[identity] = start, start if before == after else after
 
     revise_for_missing = revise
 
