@@ -89,6 +89,12 @@ def test_an_upgrade_is_undone(host):
     assert installed(host.root) == ["kernel-1", "make-1"]
 
 
+def test_an_undo_says_that_a_newer_kernel_stays(host):
+    host.apply({"name": "kernel", "state": "latest"})
+    assert "side by side" in host.pyplay("undo", "last", "--auto-approve").out
+    assert installed(host.root) == ["kernel-1", "kernel-2"]
+
+
 def test_a_plan_of_0_4_that_creates_a_second_kernel_is_applied(host):
     module = runpy.run_path(str(Path(__file__).parents[3] / "modules/dnf.py"))
     entry = {"kind": "package", "id": f"{host.root}#kernel:{os.uname().machine}", "change": "create", "before": None}

@@ -148,6 +148,8 @@ class ModuleUndo:
             is_roll_back = removal.former and removal.rule.roll_back
             return RemovalAnswer(Status.LEFT, f"cannot be undone: {failed.reason}") if is_roll_back else failed
         if not probe.result.get("changed"):
+            if target is not None and "side_by_side" in (target.before or ()):
+                return RemovalAnswer(Status.LEFT, "several versions of it are installed side by side")
             return RemovalAnswer(Status.GONE)
         affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
         if target is None or affects_others:

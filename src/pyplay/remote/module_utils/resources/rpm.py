@@ -34,7 +34,8 @@ class Packages(Survey):
         """Note what the task asks for, and return no targets yet. `revise` adds them from the module's result."""
         args = self.args
         self.names = dnf.split_commas(args["name"])
-        self.present, self.latest = args["state"] not in ("absent", "removed"), args["state"] == "latest"
+        self.present = args["state"] not in ("absent", "removed") and not args["autoremove"]
+        self.latest = args["state"] == "latest"
         self.has_side_effects = args["update_cache"] or args["download_only"]
         self.root = "" if args["installroot"] == "/" else self.paths.real(args["installroot"]) + "#"
         return []
@@ -120,6 +121,8 @@ class Packages(Survey):
 
         `*` is replaced with the list of all approved packages.
         """
+        if not self.present:  # a removal may install another provider, which the task does not name
+            return
         pinned = {
             self._name(key): "%s-%s" % (self._name(key), attributes["version"]) for key, attributes in values.items()
         }
