@@ -170,9 +170,9 @@ def update(module, path, entry, requested, directory, prepare):
     after = "".join(line + "\n" for line in lines)
     changed = lines != before.splitlines()
     attributes = (
-        files.WantedAttributes(mode=0o600, context=files.POLICY_CONTEXT)
+        files.WantedAttributes(mode=0o600)
         if entry is None
-        else files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o600, context=files.POLICY_CONTEXT)
+        else files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o600)
     )
     if changed and not module.check_mode:
         prepare()
@@ -197,8 +197,8 @@ def open_directory(module, path, create=None):
 def prepare_directory(module, path, entry):
     """With `manage_dir`, create the file's directory if needed, and set its owner and mode."""
     if entry is not None and module.args["manage_dir"] and module.args["state"] == "present":
-        attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700, context=files.POLICY_CONTEXT)
-        with open_directory(module, path, attributes) as directory:
+        attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
+        with open_directory(module, path, attributes.copy_with(context=files.POLICY_CONTEXT)) as directory:
             files.apply(".", attributes, False, os.path.dirname(path), directory)
 
 

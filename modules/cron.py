@@ -101,7 +101,8 @@ class Crontab:
                 self.module.fail("crontab rejected the new table: %s" % reason, rc=rc, stdout=out, stderr=err)
         elif not self.is_emptied_file():
             new_file_mode = None if os.path.exists(self.path) else 0o644
-            with files.Replacement(self.path, original=self.original) as new:
+            wanted = files.WantedAttributes(context=files.POLICY_CONTEXT)  # cron ignores a file with another one
+            with files.Replacement(self.path, wanted, original=self.original) as new:
                 new.write(self.render().encode("utf-8", "surrogateescape"))
                 new.commit(mode=new_file_mode)
         else:

@@ -122,7 +122,7 @@ class PartSurvey(PathSurvey):
         for part in parts:
             need_path(part, real)
         new = creates and self.paths.type(real) is None
-        managed = self.module.spec.get("file_options") and with_values(self.args, *ATTRIBUTES)
+        managed = self.module.spec.get("file_options") and with_values(self.args, *ATTRIBUTES, *self._labels(real))
         if managed and os.path.islink(self.args.get("path") or ""):
             managed = {}  # the attributes go to the link
         if not new and not (managed and (self.present or self.paths.type(real))):
@@ -133,6 +133,12 @@ class PartSurvey(PathSurvey):
             return with_parents(self.paths, file) + parts
         need_path(file, os.path.dirname(real))
         return [file] + parts
+
+    def _labels(self, real):
+        """Return the SELinux options that count as attributes of the file. In a plan of pyplay 0.4, none does."""
+        approved = (self.module.terms or {}).get("approved")
+        is_unplanned = approved and approved["settled"] and all(each["id"] != real for each in approved["resources"])
+        return ("seuser", "serole", "setype", "selevel") if not is_unplanned and files.selinux_enabled() else ()
 
     def revise(self, targets, result):
         """In check mode, add the attributes that the parts will have, computed from the file's new content."""

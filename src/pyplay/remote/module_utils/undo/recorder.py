@@ -63,6 +63,10 @@ class UndoRecorder:
 
     def add_to(self, entries):
         """Add the undo data, under the key `kept`, to those `entries` that report a change."""
+        for entry in entries:  # a label is no attribute, so nothing else shows that it has changed
+            label = entry["change"] == "none" and entry["kind"] == "path" and self.labels.get(entry["id"])
+            if label and label != files.read_context(entry["id"]):
+                entry["change"] = "update"
         changing = [entry for entry in entries if entry["change"] not in ("none", "read")]
         parts = [entry for entry in changing if entry["id"] in self.parts]
         for entry in changing:
