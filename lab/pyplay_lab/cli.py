@@ -14,6 +14,7 @@ from pyplay_lab.commands import cmd_cut, cmd_down, cmd_exec, cmd_freeze, cmd_kil
 from pyplay_lab.fleet import cmd_fleet
 from pyplay_lab.image import cmd_build
 from pyplay_lab.proxy import proxy
+from pyplay_lab.selinux import cmd_selinux
 from pyplay_lab.status import cmd_status
 from pyplay_lab.system import LAB_DIR, LabError
 
@@ -47,6 +48,8 @@ def parser() -> argparse.ArgumentParser:
     fleet = add("fleet", cmd_fleet, "N cheap SSH addresses for scale tests; 'fleet down' ends them")
     fleet.add_argument("count", metavar="N|down")
     fleet.add_argument("--rtt", metavar="MS", type=float, default=0.0)
+    selinux = add("selinux", cmd_selinux, "one host with its own kernel and SELinux enforcing, under QEMU")
+    selinux.add_argument("action", choices=("build", "up", "down"))
     return top
 
 
@@ -67,7 +70,8 @@ def main(argv: list[str]) -> int:
             args.function(args)
             return 0
         LAB_DIR.mkdir(parents=True, exist_ok=True)
-        with (LAB_DIR / "lock").open("w") as lock:
+        # The SELinux host shares nothing with the others, which need not wait for its minutes.
+        with (LAB_DIR / ("selinux.lock" if args.command == "selinux" else "lock")).open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             args.function(args)
         return 0

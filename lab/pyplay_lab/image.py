@@ -35,13 +35,18 @@ def require_image() -> None:
         raise LabError(f"no base image in {LAB_DIR}; run: lab build")
 
 
-def cmd_build(_args: argparse.Namespace) -> None:
-    start = time.monotonic()
-    if missing := sorted({p for c, p in HOST_PACKAGES.items() if not shutil.which(c)}):
+def install_missing(packages: dict[str, str]) -> None:
+    """Install on this machine the package of each command that it lacks."""
+    if missing := sorted({p for c, p in packages.items() if not shutil.which(c)}):
         print(f"installing on this machine: {' '.join(missing)}")
         env = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
         run("apt-get", "-qq", "update")
         run("apt-get", "-qq", "install", "--yes", "--no-install-recommends", *missing, env=env)
+
+
+def cmd_build(_args: argparse.Namespace) -> None:
+    start = time.monotonic()
+    install_missing(HOST_PACKAGES)
     if not KEY.exists():
         run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "lab", "-f", KEY)
     pubkey = KEY.with_name("id_ed25519.pub").read_text().strip()

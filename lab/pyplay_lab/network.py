@@ -36,8 +36,8 @@ def drop_bridge_if_unused() -> None:
         run("ip", "link", "delete", BRIDGE)
 
 
-def banner(host: str, port: int) -> bool:
+def banner(host: str, port: int, timeout: float = 1) -> bool:
     """Whether an SSH server greets there."""
-    with contextlib.suppress(OSError), socket.create_connection((host, port), timeout=1) as sock:
+    with contextlib.suppress(OSError), socket.create_connection((host, port), timeout=timeout) as sock:
         return sock.recv(4) == b"SSH-"
     return False

@@ -1,0 +1,12 @@
+- copy: {dest: /etc/krb5.keytab, content: a}
+- copy: {dest: /var/www/copied, content: a}
+- copy: {dest: /var/www/rewritten, content: a, setype: etc_t}
+- copy: {dest: /var/www/typed, content: a, setype: etc_t, validate: "true %s"}
+- lineinfile: {path: /etc/aliases, line: "a: b", create: true}
+- lineinfile: {path: /var/www/edited, line: a, setype: etc_t}
+- file: {path: /var/www/relabelled, setype: etc_t, selevel: "s0:c1"}
+- file: {path: /var/www/reset, setype: _default, seuser: _default}
+- file: {path: /var/www/deleted, state: absent}
+- file: {path: /var/www/linked, src: copied, state: link, force: true, follow: false}
+- ansible.posix.authorized_key: {user: deploy, key: "{{ key }}"}
+- ansible.posix.sysctl: {name: vm.swappiness, value: 11, sysctl_file: /etc/sysctl.d/lab.conf}

@@ -1,0 +1,27 @@
+- import_tasks: undoable.yml
+- template: {dest: /etc/krb5.conf, src: prepare.sh}
+- copy: {dest: /var/www/remote/, src: /srv/source/cgi-bin, remote_src: true}
+- copy: {dest: /var/www/one, src: /srv/source/index, remote_src: true}
+- copy: {dest: /var/www/made/, src: "{{ playbook_dir }}/tree"}
+- blockinfile: {path: /etc/exports, block: a, create: true}
+- replace: {path: /var/www/replaced, regexp: old, replace: new, backup: true}
+- assemble: {src: /srv/source/cgi-bin, dest: /etc/printcap}
+- get_url: {url: "file:///srv/source/index", dest: /etc/hosts.deny}
+- uri: {url: "http://127.0.0.1:8000/source/index", dest: /var/www/fetched}
+- unarchive: {src: /srv/source.tar, dest: /var/www, remote_src: true}
+- git: {repo: /srv/source, dest: /var/www/clone}
+- ansible.posix.patch: {src: /srv/a.patch, dest: /var/www/patched, remote_src: true}
+- file: {path: /var/www/svn/deep, state: directory}
+- file: {path: /var/www/touched, state: touch}
+- file: {path: /var/www/tree, recurse: true, setype: etc_t}
+- cron: {name: a, job: "true", user: root, cron_file: "{{ item }}"}
+  loop: [new, old]
+- known_hosts: {name: a, key: "a {{ key }}"}
+- ansible.posix.authorized_key: {user: root, key: "{{ key }}", path: /var/www/keys, manage_dir: false}
+- user: {name: keyed, generate_ssh_key: true, ssh_key_type: ed25519}
+- yum_repository: {name: a, description: a, baseurl: "file:///a", reposdir: /var/www}
+- apt_repository: {repo: "deb file:/a ./", filename: a, update_cache: false}
+- deb822_repository: {name: a, uris: "file:/a", suites: ./}
+- ansible.posix.mount: {path: /srv/mounted, src: tmpfs, fstype: tmpfs, state: "{{ item }}", opts: "context=system_u:object_r:etc_t:s0"}
+  loop: [mounted, absent]
+- {copy: {dest: ~/.gnupg/, src: prepare.sh}, become: true, become_user: deploy}
