@@ -46,6 +46,8 @@ class World:
         late = [path.rename(path.with_suffix(".late")) for path in list((top / "base").glob("*-2.0.rpm"))]
         index(top / "base", groups)
         self._install()
+        for path in self.root.glob("var/cache/dnf/*/repodata/*"):  # or it would not expire until the next second
+            os.utime(path, (path.stat().st_mtime - 60,) * 2)
         for path in late:
             path.rename(path.with_suffix(".rpm"))
         index(top / "base", groups)
