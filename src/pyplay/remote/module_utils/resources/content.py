@@ -2,7 +2,7 @@
 
 import os
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import download_names, files
 from pyplay.remote.module_utils.resources.path import (
     PathSurvey,
     need_owners,
@@ -128,7 +128,7 @@ class Download(PathSurvey):
         self.dest_is_directory = self.paths.is_directory(dest)
         if self.dest_is_directory:
             self.exact, self.existing_names = False, os.listdir(dest) if os.path.isdir(dest) else []
-            dest = os.path.join(dest, self.code["file_name"](self.args["url"], None))
+            dest = os.path.join(dest, download_names.as_written(self.args["url"]))
         self.fixed = bool(self.args["checksum"]) and "://" not in self.args["checksum"]
         self.exact = self.exact and (self.fixed or not self.args["checksum"])
         return [self._file(dest)]
