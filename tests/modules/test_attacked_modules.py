@@ -208,6 +208,7 @@ ALLOWED = {
     ("modules/user.py", "tempfile.mkdtemp"): "made anew",
     ("src/pyplay/remote/async_job.py", "os.makedirs"): "the user's own directory; its files go through a descriptor",
     ("src/pyplay/remote/module_utils/scratch.py", "os.makedirs"): "remote_tmp, by default in the user's own home",
+    ("src/pyplay/remote/module_utils/packaging/dnf4.py", "os.makedirs"): "download_dir, into which dnf writes by path",
     ("src/pyplay/remote/child.py", "open to write"): "made anew, in the call's own directory",
     ("src/pyplay/remote/module_utils/resources/settings_files.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("src/pyplay/remote/module_utils/examining/wrapper.py", "os.mkdir"): "made anew, in the call's own directory",

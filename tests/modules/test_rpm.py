@@ -111,7 +111,7 @@ def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository:
 @REAL
 def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
     run_dnf(name="bar,baz")
-    assert both(run_dnf, name="bar", state="absent", autoremove=True) == [
+    assert both(run_dnf, name="bar", state="removed", autoremove=True) == [
         "Removed: bar-1.0-1.noarch", "Removed: foo-2.0-1.noarch",
     ]  # fmt: skip
     run_dnf(name="/opt/bar/version")

@@ -168,6 +168,8 @@ def draw_call(rng, world):
     call["conf_file"] = str(world.conf)
     if call.get("state") in ("absent", None) and rng.random() < 0.4:
         call["autoremove"] = True
+    if call.get("autoremove") and call.get("state") == "removed":  # ansible-core refuses only this spelling
+        call["state"] = "absent"
     if rng.random() < 0.05:
         call["list"] = rng.choice(["installed", "available", "updates", "repos", "app*", "server"])
     elif call.get("state") == "latest" and rng.random() < 0.2:

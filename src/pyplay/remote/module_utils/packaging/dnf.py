@@ -91,7 +91,7 @@ def _request(module: object) -> dict:
     """Return the module's options, each in one spelling. Raises ModuleFailed."""
     args = module.args
     state = {"installed": "present", "removed": "absent"}.get(args["state"], args["state"])
-    if args["autoremove"] and args["state"] not in (None, "absent"):
+    if args["autoremove"] and state not in (None, "absent"):
         module.fail("autoremove needs state=absent, or no state", rc=1, results=[])
     if args["conf_file"] and not os.access(args["conf_file"], os.R_OK):
         module.fail("cannot read conf_file %s" % args["conf_file"], lacks=("path", args["conf_file"]), results=[])
