@@ -101,8 +101,8 @@ coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage html -q
 	$(BIN)/coverage report --format=total
 
-bench-scaling: $(VENV)/.installed-dev
-	$(PYTEST) -q benchmarks/scaling
+bench-scaling: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -q benchmarks/scaling
 
 bench: $(VENV)/.installed-bench
 	$(BIN)/python benchmarks/run.py
