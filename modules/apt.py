@@ -113,7 +113,7 @@ OPTIONS = {
     "undo": {
         "remove": True,
         "roll_back": {"name": "{bare_name}={version}", "allow_downgrade": True},
-        "options": ["dpkg_options", "lock_timeout", "policy_rc_d"],
+        "options": ["dpkg_options", "lock_timeout", "policy_rc_d", "install_recommends", "default_release"],
     },
     "platforms": "debian",
     "finish": True,

@@ -79,7 +79,15 @@ OPTIONS = {
     "undo": {
         "remove": True,
         "roll_back": {"name": "{bare_name}-{version}", "state": "present", "allow_downgrade": True},
-        "options": ["installroot", "releasever", "conf_file", "enablerepo", "disablerepo", "disable_gpg_check"],
+        "options": [
+            "installroot",
+            "releasever",
+            "conf_file",
+            "enablerepo",
+            "disablerepo",
+            "disable_gpg_check",
+            "install_weak_deps",
+        ],
     },
     "platforms": "redhat",
     "needs_site": False,

@@ -87,6 +87,55 @@ def test_undo_and_destroy_of_every_kind(lab: Any) -> None:
     assert not differences(), said
 
 
+RETURNING = f"""
+- apt: {{name: [demo, jq]}}
+- copy: {{dest: /etc/demo.conf, content: ours}}
+- service: {{name: demo, state: started}}
+- user: {{name: "{{{{ item }}}}", groups: [sudo], shell: /bin/bash}}
+  loop: [ann, bob]
+- ansible.posix.authorized_key: {{user: ann, key: "{KEY}"}}
+- {{cron: {{name: own, job: "true"}}, become_user: bob}}
+- ansible.posix.sysctl: {{name: net.ipv4.ip_default_ttl, value: 70}}
+- ansible.posix.mount: {{path: /srv/mounted, src: tmpfs, fstype: tmpfs, state: mounted}}
+"""
+LISTS = "passwd group shadow gshadow subuid subgid"  # the order of their lines means nothing
+FILES = f"{TREES} ! -path '*/.git/*' ! -name ld.so.cache"
+FULL_STATE = f"""{FILES} -printf '%p %y %m %U %G %l\\n'; cd /etc; grep . {LISTS}
+{FILES} -type f ! -path '*/crontabs/*' $(printf '! -name %s ' {LISTS}) -exec md5sum {{}} +
+getfacl -p /srv/out; dpkg --get-selections; apt-mark showauto; debconf-show undo; hostname; crontab -l; crontab -lu bob
+echo $(systemctl is-active undo demo); findmnt /srv/mounted; cat /proc/sys/net/ipv4/ip_default_ttl"""
+
+
+def test_a_prune_of_every_kind_is_undone(lab: Any) -> None:
+    def pyplay(*words: str) -> str:
+        run = lab.pyplay(*words, "-i", lab.inventory(hosts=HOST))
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    def apply(tasks: str) -> str:
+        lab.write("tasks.yml", tasks)
+        return pyplay("apply", "site.yml", "--prune", "--max-prune=0", "--auto-approve")
+
+    def state() -> set[str]:
+        return set(lab.exec(HOST, FULL_STATE).splitlines())
+
+    lab("reset", HOST)
+    lab.exec(HOST, PREPARE, check=True)
+    lab.write("site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [import_tasks: tasks.yml]}")
+    tasks = TASKS.replace("state: hard", "state: link") + RETURNING
+    apply(tasks)
+    lab.exec(HOST, "echo ann:her-own | chpasswd; usermod -aG adm ann; useradd later", check=True)
+    before = state()
+    said = apply("[user: {name: suser, state: absent}, user: {name: ops, password: '*'}]")
+    assert "service demo.service, left" not in said
+    assert not lab.exec(HOST, "getent passwd ann; command -v jq; true")
+    said += pyplay("undo", "last", "--auto-approve")
+    assert not before ^ state(), said
+    assert lab.exec(HOST, "grep ^ann: /etc/shadow").split(":")[1] not in said + lab.pyplay("ledger", "pull").out
+    assert "Nothing to do" in (said := apply(tasks)), said
+    assert "without a task" not in said
+
+
 PROVIDING = """
 - apt: {name: demo}
 - copy: {dest: /etc/systemd/system/own.service, content: "[Service]\\nExecStart=/bin/sleep infinity\\n"}

@@ -47,6 +47,8 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
     """
     resource = report.resource
     entry = entry or LedgerEntry(key=report.key, attributes=own_attributes(resource.before))
+    if entry.ended:
+        entry = _taken_up(entry, own_attributes(resource.before))
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
         # The resource that pyplay created had disappeared, so someone else created the present one.
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
@@ -63,6 +65,14 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
         secret=_secret_names(entry, resource),
         run=run if resource.changes else entry.run,
     )
+
+
+def _taken_up(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:
+    """Return the entry of a left resource that a task manages again. One that has changed since starts afresh."""
+    recorded = entry.attributes or {}
+    if found is not None and all(recorded.get(name, value) == value for name, value in found.items()):
+        return replace(entry, ended=())
+    return LedgerEntry(key=entry.key, attributes=found, secret=entry.secret, version=entry.version, alias=entry.alias)
 
 
 def _secret_names(entry: LedgerEntry, resource: Resource) -> tuple[str, ...]:

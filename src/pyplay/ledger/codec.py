@@ -120,6 +120,8 @@ class RowCodec:
         body["attributes"] = self._encrypt_members(entry.attributes, entry.secret)
         body["original"] = self._encrypt_members(entry.original, entry.secret)
         body["claims"] = [self._write_claim(claim) for claim in entry.claims]
+        if entry.ended:
+            body["ended"] = [self._write_claim(claim) for claim in entry.ended]
         identity = entry.key.identity
         if not entry.is_hidden:
             return identity, {**body, "needs": entry.needs}
@@ -170,6 +172,7 @@ class RowCodec:
             kept=body.get("kept", ""),
             needs=tuple(map(ResourceId._make, needs)),
             claims=tuple(map(self._read_claim, body["claims"])),
+            ended=tuple(map(self._read_claim, body["ended"])) if "ended" in body else (),
             tainted=body.get("tainted", False),
             pending=body.get("pending", False),
             accepted=body.get("accepted", False),
@@ -189,6 +192,7 @@ class RowCodec:
             "previous": record.previous and self.entry(record.previous)[1],
             "before": self._encrypt_members(record.before, record.entry.secret),
             "kept": record.kept,
+            **({"removal": True} if record.is_removal else {}),
         }
 
     def read_change(self, body: JsonObject) -> ChangeRecord:
@@ -201,6 +205,7 @@ class RowCodec:
             previous=body["previous"] and self.read_entry(key, body["previous"]),
             before=self._decrypt_members(body["before"], entry.secret),
             kept=body["kept"],
+            is_removal="removal" in body,
         )
 
     def _encrypt_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:

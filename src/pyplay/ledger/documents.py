@@ -23,6 +23,7 @@ RUN = "run"
 """One document per run, with `stack`, `operation`, `who` and `began`. It may name its `project` and `directory`.
 
 When the run ends, it also gets `ended` and the counts `seen` and `changed`. A complete undo adds `undone`.
+A prune or destroy that can be undone has `records_as`: the run that has its changes, which for a prune is its apply.
 """
 
 APPLIED = "applied"

@@ -180,6 +180,7 @@ class LedgerEntry:
         kept: The digest under which `Ledger.content` finds the undo data, such as a file's original content.
         needs: The resources in the same scope that this one depends on.
         claims: The tasks that manage the resource.
+        ended: If a prune or destroy has *left* the resource on its host, its last claims. It then has no `claims`.
         tainted: Whether a change to the resource failed or was interrupted.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
@@ -196,6 +197,7 @@ class LedgerEntry:
     kept: str = ""
     needs: tuple[ResourceId, ...] = ()
     claims: tuple[Claim, ...] = ()
+    ended: tuple[Claim, ...] = ()
     tainted: bool = False
     pending: bool = False
     accepted: bool = False
@@ -208,6 +210,11 @@ class LedgerEntry:
     def shown(self) -> Key:
         """The key for display, with a secret identity replaced by its alias."""
         return self.key._replace(identity=self.alias or "(secret)") if self.is_hidden else self.key
+
+    @property
+    def last_claims(self) -> tuple[Claim, ...]:
+        """The claims of the tasks that manage the resource, or that did until it was left."""
+        return self.claims or self.ended
 
     @property
     def is_hidden(self) -> bool:
@@ -247,6 +254,8 @@ class ChangeRecord:
             has changed the resource before.
         before: The attributes that were found on the host. None if the resource did not exist.
         kept: The digest under which `Ledger.content` finds the undo data of this change, if any.
+        is_removal: Whether a prune or destroy makes the change. `previous` then has all claims. It is recorded
+            before the host is changed, and confirmed afterwards by a record whose `change` is NONE.
     """
 
     change: Change
@@ -254,6 +263,7 @@ class ChangeRecord:
     previous: LedgerEntry | None = None
     before: Attributes | None = None
     kept: str = ""
+    is_removal: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -76,7 +76,9 @@ def move_entry(entry: LedgerEntry, moves: Sequence[Move]) -> LedgerEntry:
     """Return `entry` with the new names. Its version is unchanged."""
     key = Key(apply_moves(entry.key.scope, "host", moves), *_move_id(entry.key.id, moves))
     claims = _distinct(_move_claim(claim, moves) for claim in entry.claims)
-    return replace(entry, key=key, needs=tuple(_move_id(need, moves) for need in entry.needs), claims=claims)
+    ended = tuple(_move_claim(claim, moves) for claim in entry.ended)
+    needs = tuple(_move_id(need, moves) for need in entry.needs)
+    return replace(entry, key=key, needs=needs, claims=claims, ended=ended)
 
 
 def move_change(record: ChangeRecord, moves: Sequence[Move]) -> ChangeRecord:
@@ -94,6 +96,7 @@ def merge_entries(older: LedgerEntry, newer: LedgerEntry) -> LedgerEntry:
         original=first.original,
         kept=first.kept,
         claims=_distinct((*older.claims, *newer.claims)),
+        ended=() if older.claims else newer.ended,
         secret=tuple(sorted({*older.secret, *newer.secret})),
     )
 

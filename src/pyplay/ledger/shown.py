@@ -25,12 +25,17 @@ def attributes_of(entry: LedgerEntry, attributes: Attributes | None) -> dict[str
 
 def summary_of(entry: LedgerEntry) -> dict[str, Any]:
     """Return an entry's summary for listings."""
-    flags = {"absent": entry.attributes is None, "tainted": entry.tainted, "accepted": entry.accepted}
+    flags = {
+        "absent": entry.attributes is None,
+        "tainted": entry.tainted,
+        "accepted": entry.accepted,
+        "left": bool(entry.ended),
+    }
     return {
         "key": str(entry.shown),
         "status": entry.ownership.value,
         "flags": [name for name, is_set in flags.items() if is_set],
-        "stacks": sorted({claim.stack for claim in entry.claims}),
+        "stacks": sorted({claim.stack for claim in entry.last_claims}),
     }
 
 

@@ -7,11 +7,12 @@ A handler that is carried over runs at the first flush after the task that had n
 before that task. If the host does not reach the task, the handler runs at the end of the play.
 
 A host's pending handlers are a mapping from the digest of each handler's name to the digest of the notifying task's
-address.
+address. After a removal, that is followed by the digests of the names of what has gone (see `with_removed`).
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, cast
 
@@ -32,6 +33,9 @@ if TYPE_CHECKING:
 
     ByHost = Mapping[str, Mapping[str, str]]
 
+_MAX_REMOVED, _MAX_SEARCHED = 50, 4000
+_ARGUMENT = "argument "  # marks the last part of a path, which counts only as the argument of a command
+
 
 def name_digest(text: str) -> str:
     """Return a digest of `text`. Names are not stored directly in the ledger, whose documents are not encrypted."""
@@ -48,6 +52,24 @@ def handler_key(handler: Task) -> str:
 def name_key(name: object, role: str = "") -> str:
     """Return the key of the handler called `name`, whether or not there is one."""
     return name_digest(f"{role} : {name}")
+
+
+def with_removed(notifier: str, names: Sequence[str]) -> str:
+    """Add to the digest of a notifying task the `names` of removed paths, packages and services.
+
+    A handler that fails at one of those can never succeed, so it does not stay pending.
+    """
+    spellings = (text for name in names[:_MAX_REMOVED] for text in (name, _ARGUMENT + name.rpartition("/")[2]))
+    return " ".join((notifier, *map(name_digest, spellings)))
+
+
+def _fails_at_removed(notifier: str, result: TaskResult) -> bool:
+    """Whether a failure names something that `with_removed` has added to `notifier`."""
+    _, *removed = notifier.split(" ")
+    texts = (str(result.result.get(key))[:_MAX_SEARCHED] for key in ("cmd", "msg", "stderr"))
+    command, *messages = (re.findall(r"[\w.@+/-]*\w", text) for text in texts)
+    words = {*command, *(_ARGUMENT + word for word in command[1:]), *(word for each in messages for word in each)}
+    return not set(removed).isdisjoint(name_digest(word.removesuffix(".service")) for word in words)
 
 
 class PendingHandlers(ForwardingObserver):
@@ -99,7 +121,7 @@ class PendingHandlers(ForwardingObserver):
         self._carried_over.setdefault(host, {}).update(handlers)
         self._pending[host].update(handlers)
         self._left_over[host].update(handlers)
-        self._earlier_notifiers[host].update(handlers.values())
+        self._earlier_notifiers[host].update(notifier.partition(" ")[0] for notifier in handlers.values())
 
     def add(self, host: str, handlers: Iterable[Task], address: str) -> None:
         """Record that the task at `address` has notified `handlers`."""
@@ -151,7 +173,8 @@ class PendingHandlers(ForwardingObserver):
         for host in filter(self._carried_over.get, hosts):
             named = {handler_key(handler): handler for handler in handlers if isinstance(handler, Task)}
             for name, notifier in list(self._carried_over[host].items()):
-                if name in named and (task is self._last_flush or notifier in self._reached_tasks[host]):
+                is_reached = notifier.partition(" ")[0] in self._reached_tasks[host]
+                if name in named and (task is self._last_flush or is_reached):
                     iterator.notify((host,), (named[name],))
                     del self._carried_over[host][name]
 
@@ -175,6 +198,11 @@ class PendingHandlers(ForwardingObserver):
             message = f"the pending handler '{handler.label}' is skipped on {result.host}, and will not be tried again"
             hint = "an earlier run notified it; if its work is still needed, do that by hand"
             self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
+        elif result.failed and _fails_at_removed(self.of(result.host).get(handler_key(handler), ""), result):
+            self._remove(result.host, handler)
+            message = f"the handler '{handler.label}' needs something that was removed, and will not be tried again"
+            hint = "check that the removal has taken effect without it"
+            self._warn(Diagnostic("handler-given-up", message, severity=Severity.WARNING, help=hint))
         elif result.failed and not result.ignored:
             message = f"the handler '{handler.label}' is pending from an earlier run, and stays so while it fails"
             hint = "correct the handler; to give it up, delete it, or give it `when: false` for one run"

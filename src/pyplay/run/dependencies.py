@@ -12,10 +12,11 @@ from pyplay.engine.graph.analyses import PlayAnalyses
 from pyplay.run.variables import LazyVariables
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.engine.context import TemplarSource
-    from pyplay.playbook.model import Play, Task
+    from pyplay.engine.graph.targets import Targets
+    from pyplay.playbook.model import Play
     from pyplay.run.project import Project
 
 
@@ -39,11 +40,11 @@ def dependency_problems(project: Project, plays: Sequence[Play], variables: Temp
         )
 
 
-def target_selector(project: Project) -> Callable[[Task], bool]:
-    """Return a predicate for whether `--target` selects a task. Raises AuthorError."""
+def targets_of(project: Project) -> Targets:
+    """Return what selects some of the project's tasks, with those that they need. Raises AuthorError."""
     from pyplay.engine.graph.targets import Targets  # noqa: PLC0415  # only with --target
 
     # Use a separate loader, because loading an include modifies the play that contains it.
     loader = project.new_loader()
     plays = [play for _, playbook_plays in project.load_plays(loader) for play in playbook_plays]
-    return Targets(analyses_of(project, plays), loader).selector(project.options.targets, project.warn)
+    return Targets(analyses_of(project, plays), loader)

@@ -81,6 +81,7 @@ class RunRequest:
     with_data: bool = False
     replace: Sequence[str] = ()
     only: Sequence[str] = ()
+    force_removal: bool = False
     # set by `planning`: the run makes a plan, and that plan will not be applied
     planning: bool = False
     only_shown: bool = False

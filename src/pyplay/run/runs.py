@@ -206,9 +206,9 @@ def _run_plays(
 def _target_filter(project: Project) -> Callable[[Task], bool] | None:
     if not project.options.targets:
         return None
-    from pyplay.run.dependencies import target_selector  # noqa: PLC0415  # only with --target
+    from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # only with --target
 
-    return target_selector(project)
+    return targets_of(project).selector(project.options.targets, project.warn)
 
 
 def _add_callbacks(

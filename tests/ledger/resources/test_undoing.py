@@ -1,4 +1,7 @@
-"""Each module with an `undo` table: after an apply and its undo, the same plan is needed again."""
+"""Each module with an `undo` table: after an apply and its undo, the same plan is needed again.
+
+After a destroy and its undo, none is.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +44,24 @@ def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
     variables = machine.environment | {"XDG_CONFIG_HOME": str(project.directory / ".config")}
     done = project.pyplay("undo", "last", "-i", "hosts.yml", "--auto-approve", "--with-data", **variables)
     assert (done.returncode, changes()) == (0, before), done.stdout + done.stderr
+
+
+@pytest.mark.long
+@pytest.mark.sample(5)
+@pytest.mark.parametrize("case", rows(playbooks()))
+def test_an_undo_reverts_the_destroy(machine: Machine, tmp_path: Path) -> None:
+    project = Project(machine, tmp_path)
+    project.plan()
+    project.changed("apply", "x.plan")
+    variables = machine.environment | {"XDG_CONFIG_HOME": str(project.directory / ".config")}
+    destroyed, undone = (
+        project.pyplay(*words, "-i", "hosts.yml", "--auto-approve", **variables)
+        for words in (("destroy", "site.yml"), ("undo", "last"))
+    )
+    said = destroyed.stdout + destroyed.stderr + undone.stdout + undone.stderr
+    assert (destroyed.returncode, undone.returncode) == (0, 2 if "No undo can" in destroyed.stdout else 0), said
+    if "no repository has" not in destroyed.stdout:
+        assert {each["change"] for each in project.plan()["it"]["resources"]} == {"none"}, said
 
 
 def test_every_table_has_a_case() -> None:

@@ -21,10 +21,16 @@ _PARALLELISM = o.option(
 _ONLY = o.option(
     "--only", multiple=True, metavar="KEY", help="Revert only this resource, such as web1:path:/etc/motd; repeatable."
 )
+_FORCE = o.option(
+    "--force",
+    "force_removal",
+    is_flag=True,
+    help="Remove what --only names, even if it was there before or has changed.",
+)
 
 
 @click.command(cls=o.Command)
-@o.shared(STACK, [_ONLY, _PARALLELISM], *REVERT_OPTIONS)
+@o.shared(STACK, [_ONLY, _FORCE, _PARALLELISM], *REVERT_OPTIONS)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Remove the resources that a playbook created, and restore those it changed.
@@ -41,5 +47,7 @@ def request_of(params: Mapping[str, Any]) -> RunRequest:
     if not params["playbooks"] and not params["stack"]:
         hint = "name a playbook, or use --stack NAME"
         raise OptionsError.of("no-stack", "no playbook or stack to destroy", help=hint)
+    if params.get("force_removal") and not params["only"]:
+        raise OptionsError.of("prune-option", "--force needs --only", help="name each resource with --only KEY")
     limits: list[int] = [params[name] for name in ("forks", "parallelism") if params[name]]
     return o.request({**params, "forks": min(limits, default=None)})

@@ -11,13 +11,22 @@ from pyplay.cli.tools.ledger_options import REVERT_OPTIONS
 
 
 @click.command(cls=o.Command)
+@o.option("--run-handlers", is_flag=True, help="Run the handlers of the undone changes now, not in the next apply.")
 @o.shared(*REVERT_OPTIONS)
 @click.argument("run", metavar="RUN")
+@click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Revert the changes of one recorded run.
 
-    RUN is the name that the apply printed, a prefix of it, or `last` for the newest run.
+    RUN is the name that the apply printed, a prefix of it, or `last` for the newest run. What it has pruned or
+    destroyed comes back. PLAYBOOK has the handlers; by default, it is the one that names the run's stack.
     """
     from pyplay.planning.remove.undo_command import undo  # noqa: PLC0415  # --help needs none of it
 
-    return undo(params["run"], o.request(params), o.caller(params), auto_approve=params["auto_approve"])
+    return undo(
+        params["run"],
+        o.request(params),
+        o.caller(params),
+        auto_approve=params["auto_approve"],
+        run_handlers=params["run_handlers"],
+    )

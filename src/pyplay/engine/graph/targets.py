@@ -11,6 +11,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.graph.profiles import Profiles, loads_variables, names_set_by
 from pyplay.graph.units import is_include, members_of
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.playbook.model import Block, Play, Task, TaskKind
 from pyplay.playbook.walk import tasks_of
@@ -38,6 +39,7 @@ class Targets:
         self._setters: defaultdict[str, list[Task]] = defaultdict(list)
         self._always: set[Task] = set()  # tasks that affect later tasks even without a dependency, such as meta tasks
         self._unexpanded: set[Task] = set()  # includes whose tasks are known only at run time
+        self._for_handlers: set[Task] = set()  # tasks that set what a handler reads
         for play in analyses.plays:
             self._add(play)
 
@@ -63,6 +65,24 @@ class Targets:
                 or address.startswith(include_prefixes)
                 or task.resolved_action.endswith(".gather_facts")
             )
+
+        return selects
+
+    def before_handlers(self) -> Callable[[Task], bool]:
+        """Return a predicate that selects the tasks which load handlers or set their variables, and change no host."""
+        includes = {task for task in self._tasks if task.kind is TaskKind.INCLUDE_ROLE} | self._unexpanded
+        conditions = {other for task in includes for other in self._needs[task]}
+        needed = self._with_dependencies(self._for_handlers | conditions | set(filter(_only_reads, self._always)))
+        selected = includes.union(filter(_only_reads, needed))
+        addresses = {
+            stable_address(each.address) for task in selected for each in (task, *self._enclosing_includes(task))
+        }
+        unexpanded = tuple(stable_address(task.address) + SEPARATOR for task in self._unexpanded)
+
+        def selects(task: Task) -> bool:
+            address = stable_address(task.address)
+            is_loader = _only_reads(task) and loads_variables(task) and address.startswith(unexpanded)
+            return address in addresses or is_loader or task.resolved_action.endswith(".gather_facts")
 
         return selects
 
@@ -131,3 +151,11 @@ class Targets:
         for task in tasks:
             reads = {name for topic in task.notify for each in handlers.find(topic) for name in profiles[each].reads}
             self._needs[task].update(other for name in reads for other in self._setters.get(name, ()))
+        reads = {name for handler in tasks_of([handlers.block]) for name in profiles[handler].reads}
+        self._for_handlers.update(other for name in reads for other in self._setters.get(name, ()))
+
+
+def _only_reads(task: Task) -> bool:
+    """Whether `task` is known to leave its host alone, and notifies nothing."""
+    traits = traits_of(task.resolved_action)
+    return not task.notify and (traits.computes or traits.reads or traits.loads_variables or traits.regroups)

@@ -13,7 +13,12 @@ The keys are:
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
-- `directory`: set if the directory of a checkout already existed.
+- `directory`: set if the directory of a checkout already existed, and `empty` for a directory that can come back.
+- `xattrs`: the extended attributes of a removed path, packed.
+- `file`: for the `edits` of a third-party module, the attributes of its file before and after them, packed.
+- `password`: the previous hash of a user's password.
+- `unavailable`: in a plan, set if no repository has the version of a package that is replaced or removed.
+- `loss`: what a removal has destroyed for good. The controller sets it.
 - `hooks`: the digests of the git hooks that a checkout had when it was cloned, separated by spaces.
 - `place`: a digest of the account and region in which a cloud resource was made. The controller sets it.
 - `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set
@@ -54,7 +59,12 @@ _MAX_LENGTHS = {
     "configured": 0,
     "directory": 8,
     "hooks": 8_192,
+    "xattrs": 200_000,
+    "file": 8_192,
+    "password": 8_192,
+    "unavailable": 0,
 }
+_ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password")
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100
 _MAX_INLINE = 256  # characters
@@ -92,7 +102,7 @@ def without_secrets(kept: JsonObject, secret: Collection[str]) -> dict[str, Any]
 
     `secret` names the resource's secret attributes. File contents are always treated as secret.
     """
-    hidden = {"content", "edits", *(["written"] if "content" in secret else []), *(["live"] if secret else [])}
+    hidden = {*_ALWAYS_SECRET, *(["written"] if "content" in secret else []), *(["live"] if secret else [])}
     rest = {name: value for name, value in kept.items() if name not in hidden}
     if "altered" in rest:
         rest["altered"] = {name: value for name, value in rest["altered"].items() if name not in (*secret, *DIGESTS)}

@@ -38,13 +38,17 @@ class Kind:
         is_software: Whether it comes into being when files are written.
         needs_its_reads: Whether it relies on all of its `reads`. Those of other kinds include optional files.
         affects_one_path: Whether its removal affects only the path with which its identity starts.
+        returns_with: The options that bring it back after a removal, together with its former attributes. None
+            if its attributes do not describe it in full, so that the call which made it is repeated.
+        lost_by_removal: What is different when it has come back.
     """
 
     rank = 0
     on_request: ClassVar[tuple[str, ...]] = ()
     secret: ClassVar[tuple[str, ...]] = ()
     facts: ClassVar[tuple[str, ...]] = ()
-    number_option = ""
+    number_option = lost_by_removal = ""
+    returns_with: ClassVar[ModuleOptions | None] = None
     is_part = is_container = is_tree = is_software = needs_its_reads = affects_one_path = False
 
     def __init_subclass__(cls, *, names: str) -> None:
@@ -120,6 +124,7 @@ class _Mount(Kind, names="mount"):
 
 class _Service(Kind, names="service"):
     rank = -2
+    returns_with: ClassVar[ModuleOptions | None] = {}
     on_request = ("state", "enabled", "masked")
 
 
@@ -134,6 +139,7 @@ class _Program(Kind, names="program unit"):
 class _User(Kind, names="user"):
     rank, number_option = 3, "uid"
     secret = ("password",)
+    returns_with: ClassVar[ModuleOptions | None] = {"create_home": False, "createhome": None}  # a resource of its own
     facts = ("user_shell", "user_gecos")
     on_request = (
         "uid", "group", "groups", "home", "shell", "comment", "password", "password_lock", "expires",
@@ -149,6 +155,11 @@ class _User(Kind, names="user"):
 class _Group(Kind, names="group"):
     rank, number_option = 4, "gid"
     on_request = ("gid",)
+    returns_with: ClassVar[ModuleOptions | None] = {"name": "{name}"}
+
+
+class _FirewallRule(Kind, names="iptables"):
+    lost_by_removal = "its place among the other rules"
 
 
 class _Hostname(Kind, names="hostname"):

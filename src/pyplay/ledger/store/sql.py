@@ -194,7 +194,7 @@ class Ledger:
         rows = {
             (self.workspace, stack, entry.key.scope)
             for entry in entries
-            for stack in ("", *(claim.stack for claim in entry.claims))
+            for stack in ("", *(claim.stack for claim in entry.last_claims))
         }
         self.database.execute_many("INSERT INTO pyplay_stacks VALUES (?, ?, ?) ON CONFLICT DO NOTHING", list(rows))
 

@@ -249,9 +249,10 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
     if not due_removals:
         return code
     ordered = [removal for group in by_scope(due_removals).values() for removal in in_order(group)]
-    code, counts = remover.carry_out(list(recheck_orphans(remover, ordered, run)), stack, "prune")
-    remover.print_line(f"Old resources: {counts}.")
-    return code
+    with remover.as_run(stack, "prune", ordered):
+        remover.carry_out(list(recheck_orphans(remover, ordered, run)))
+    remover.print_line(f"Old resources: {remover.totals}.")
+    return remover.code
 
 
 def _mark_irreversible(ledger: Ledger, run: str) -> Transaction:

@@ -44,7 +44,7 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
         machine = replacement.removals[0].machine
         target = item.target if machine == recorder.machine() else machine
         access = DirectAccess(item.context, item.task, item.host, target)
-        removed = await remove_replaced(ledger_view.ledger, replacement.removals, access)
+        removed = await remove_replaced(ledger_view.ledger, replacement.removals, ledger_view.run, access)
         for text in removed.complaints:
             item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
     if removed is None or removed.status is Status.DONE:

@@ -28,7 +28,7 @@ class Disposition(StrEnum):
 
     REMOVE = "remove"
     RESTORE = "restore"
-    FORGET = "forget"  # it leaves the ledger, and the host is unchanged
+    FORGET = "forget"  # no task manages it any more, and the host is unchanged
     KEEP = "keep"  # it stays in the ledger and on the host
     RELEASE = "release"  # some claims are dropped, and the host is unchanged
     FAIL = "fail"  # the removal failed, or its check-mode trial did
@@ -71,10 +71,17 @@ class Removal:
         diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
         contents: For a directory that goes with its data, what it held when the removal was shown.
         evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
-        handlers: For each handler that the removal notifies: the host, the play's address, and the notification.
+        handlers: For each handler that the removal notifies: the host, the play's address if it is known, and
+            the notification.
         unnotified: The notifications of the resource's tasks that the removal does not send.
         revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
         command: For a resource that a prune keeps, the command with which the user can remove it.
+        remains: Whether a forgotten resource is still on its host, so that the ledger keeps it as *left*.
+        removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
+        force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
+        loss: What the removal destroys, so that no undo brings it back.
+        returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
+        is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
     """
 
     entry: LedgerEntry
@@ -98,6 +105,13 @@ class Removal:
     unnotified: tuple[str, ...] = ()
     revoked: tuple[str, ...] = ()
     command: str = ""
+    remains: bool = False
+    removable_with: tuple[str, ...] | None = None
+    force: bool = False
+    loss: str = ""
+    returns: bool = False
+    is_refused: bool = False
+    cause: str = ""
 
     @property
     def key(self) -> Key:
@@ -144,12 +158,18 @@ class Orphans:
 
     `unwanted` has the host and `Claim.order` of each claim that the project does not want, even if it stays for the
     sake of a newer checkout.
+
+    `destroy_command` and `forget_command` begin the commands for the resources that remain. With `defers_handlers`,
+    the handlers only become pending.
     """
 
     removals: tuple[Removal, ...] = ()
     prunes: bool = False
     notes: tuple[str, ...] = ()
     unwanted: tuple[tuple[str, int], ...] = ()
+    destroy_command: str = ""
+    forget_command: str = ""
+    defers_handlers: bool = False
 
     @property
     def has_work(self) -> bool:
@@ -171,6 +191,15 @@ class Status(StrEnum):
     FAILED = "failed"
 
 
+class Obstacle(StrEnum):
+    """Those reasons to leave a resource as it is that can be overcome."""
+
+    CHANGED = "changed"  # by `--force`
+    DATA = "data"  # by `--with-data`
+    MISSING = "missing"  # by bringing back another resource first
+    REFUSED = "refused"  # its module fails; by forgetting the resource
+
+
 @dataclass(frozen=True, slots=True)
 class RemovalAnswer:
     """A host's response to a removal. The strings come from the host, and cannot be trusted.
@@ -183,6 +212,10 @@ class RemovalAnswer:
         halts: Whether the last of these errors stops all further work on the host.
         diff: See `Removal`.
         contents: See `Removal`.
+        loss: See `Removal`.
+        obstacle: Why the resource is left, if that can be overcome.
+        units: The services that go with a package.
+        is_undecided: Whether check mode could not try the removal, because it depends on others.
     """
 
     status: Status
@@ -193,6 +226,15 @@ class RemovalAnswer:
     halts: bool = False
     diff: Mapping[str, Any] | None = None
     contents: JsonObject | None = None
+    loss: str = ""
+    obstacle: Obstacle | None = None
+    units: tuple[str, ...] = ()
+    is_undecided: bool = False
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the resource is as the removal wants it."""
+        return self.status in (Status.DONE, Status.GONE)
 
 
 OWNER = "owner"

@@ -40,7 +40,7 @@ def matches(entry: LedgerEntry, patterns: Sequence[str], stack: str | None = Non
     key = str(entry.shown)
     if patterns and not any(fnmatchcase(key, _escape_all_but_star(pattern)) for pattern in patterns):
         return False
-    return stack is None or any(claim.stack == stack for claim in entry.claims)
+    return stack is None or any(claim.stack == stack for claim in entry.last_claims)
 
 
 def _escape_all_but_star(pattern: str) -> str:

@@ -5,6 +5,8 @@ pyplay knows no general way to remove a user or a database, but the module that 
 
 A module does whatever it is told, so the call is first tried in check mode. It is not made if somebody has changed the
 resource since pyplay applied it, or if it would also affect a resource that stays.
+
+A removed resource *returns* in the same way: with its former version or attributes, or else by the call that made it.
 """
 
 from __future__ import annotations
@@ -14,22 +16,25 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Unreadable
-from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId
-from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
+from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import Call
 from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.rules import module_of
 from pyplay.source.shapes import is_list
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Callable, Collection, Mapping
 
     from pyplay.actions.base import Remote
-    from pyplay.source.shapes import ModuleOptions, ResultView
+    from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
 
 MAX_REASON_LENGTH = 500
-_CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it")
+_FIRST_UID = 1000  # of users that are no system accounts. Source: UID_MIN in login.defs(5)
+_CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it", obstacle=Obstacle.CHANGED)
 _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 """Attributes that are derived from another attribute, and have no option of their own."""
 
@@ -39,18 +44,34 @@ def failure(result: ResultView) -> RemovalAnswer:
     return RemovalAnswer(Status.FAILED, str(result.get("msg")).strip()[:MAX_REASON_LENGTH])
 
 
+def with_loss(change: Resource, loss: str) -> Resource:
+    """Return `change` with a note in its undo data of what it destroys for good, if anything."""
+    return replace(change, kept={**change.kept, "loss": loss}) if loss else change
+
+
+def lost_as_a_whole(removal: Removal, arguments: ModuleOptions) -> str:
+    """Return why repeating the call with `arguments` would make another resource than the removed one, or ""."""
+    if removal.rule.data:
+        return "its data"
+    return "its id, and whatever it holds" if IDS in arguments else ""
+
+
 class ModuleUndo:
     """The module call that removes or restores one resource.
 
     `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
     `former` holds the values from before those changes, and `applied` the state that the ledger has now.
+    The attribute `resources` has what the call has changed, or would.
     """
 
-    def __init__(self, removal: Removal, arguments: ModuleOptions, altered: Attributes) -> None:
-        self._removal = removal
+    def __init__(self, removal: Removal, arguments: ModuleOptions, undo_data: JsonObject) -> None:
+        self._removal, self._password = removal, undo_data.get("password")
+        self.resources: tuple[Resource, ...] = ()
         self._module = module_of(removal.entry, removal.claim)
         rule = removal.rule
         former, applied = removal.former or {}, removal.entry.attributes or {}
+        altered = undo_data.get("altered", applied)
+        self._is_absent = removal.returns and removal.entry.attributes is None
         # What the host must still show. Any other value is somebody's later change, which is not reverted.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
         self._original_args = arguments
@@ -60,6 +81,8 @@ class ModuleUndo:
         elif rule.roll_back:  # back to an earlier version
             self._undo_options = self._fill_placeholders(rule.roll_back)
             self._expected = dict(applied)
+        elif self._is_absent:
+            self._undo_options = self._returning_options(former)
         else:
             self._undo_options = self._restoring_options(former, altered)
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
@@ -69,20 +92,44 @@ class ModuleUndo:
         is_regrouping = removal.key.kind == "user" and "groups" in self._undo_options
         self._granted = _granted_groups(former, applied, altered) if is_regrouping else None
 
+    def _as_options(self, former: Attributes) -> dict[str, Any]:
+        """Return those of the `former` attributes whose values are known. That of `password` is only a digest."""
+        known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
+        if self._removal.key.kind == "user":
+            digest = known.pop("password", None)
+            if isinstance(self._password, str) and text_digest(self._password) == digest:
+                known["password"] = self._password
+        return known
+
+    def _returning_options(self, former: Attributes) -> dict[str, Any]:
+        """Return the options that make the resource again, as it was."""
+        fixed, restorable = kind_of(self._removal.key.kind).returns_with, self._removal.rule.restore
+        if fixed is None or isinstance(restorable, bool):
+            return dict(self._original_args)
+        options = {name: value for name, value in self._as_options(former).items() if name in restorable}
+        self._unrestorable = sorted(set(restorable).intersection(former).difference(options))
+        if "password" in self._unrestorable:  # it stays locked
+            options.pop("password_lock", None)
+        if isinstance(uid := options.get("uid"), int) and uid < _FIRST_UID:  # others get subordinate ids
+            options["system"] = True
+        return self._fill_placeholders(fixed) | options
+
     def _restoring_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
         """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
         rule = self._removal.rule
         restorable = () if isinstance(rule.restore, bool) else rule.restore
-        readable = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
+        readable = self._as_options(former)
         differing = [name for name in altered if former.get(name) != altered[name]]
         options = {name: readable[name] for name in differing if name in restorable and name in readable}
         self._expected |= {name: altered[name] for name in options}
-        undecryptable = (former.keys() - readable.keys()).intersection(self._removal.claim.watched)
+        undecryptable = [name for name in self._removal.claim.watched if isinstance(former.get(name), Unreadable)]
         self._unrestorable = sorted({*differing, *undecryptable} - options.keys() - _DERIVED_ATTRIBUTES)
         if not options:
             return {}
         # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
         unaltered = {name: value for name, value in self._expected.items() if name in restorable}
+        if "password" in options and "password_lock" in readable:  # an empty hash must not come back unlocked
+            unaltered["password_lock"] = readable["password_lock"]
         return unaltered | options
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
@@ -95,11 +142,13 @@ class ModuleUndo:
 
         return {option: fill(value) if isinstance(value, str) else value for option, value in options.items()}
 
-    async def run(self, remote: Remote, leaving: Collection[ResourceId], *, check: bool) -> RemovalAnswer:
+    async def run(
+        self, remote: Remote, leaving: Collection[ResourceId], save: Callable[[Resource], None], *, check: bool
+    ) -> RemovalAnswer:
         """Try the call in check mode, and then make it for real unless `check` is set.
 
         `leaving` holds all resources that are being removed. If the call would affect a resource outside that set, the
-        call is not made.
+        call is not made. `save` gets the change before it is made.
         """
         note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
         if not self._undo_options:
@@ -108,10 +157,17 @@ class ModuleUndo:
             await self._keep_other_groups(remote, self._granted)
         probe = await examine(remote, self._module, self._args, Terms(), check_mode=True)
         outcome = self._reason_to_skip(probe, leaving)
-        if outcome is None and self._removal.rule.if_unchanged:
+        if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
             outcome = await self._reason_if_changed(remote)
-        if outcome is not None or check:
-            return outcome or RemovalAnswer(Status.DONE, note)
+        if outcome is not None:
+            is_there = any(each.id == self._removal.key.id and each.before for each in probe.resources)
+            if outcome.status is Status.GONE and is_there and self._removal.key.kind == "service":
+                save(self._change_among(probe.resources))  # its package would start it on coming back
+            return outcome
+        self.resources = probe.resources
+        if check:
+            return RemovalAnswer(Status.DONE, note, loss=self._loss())
+        save(self._change_among(probe.resources))
         # The host makes the real call only if it still does what the probe has shown.
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
         finding = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
@@ -119,8 +175,28 @@ class ModuleUndo:
             return _CHANGED
         if finding.result.get("failed"):
             return failure(finding.result)
+        if any("file" in each.kept for each in finding.resources if each.id == self._removal.key.id):
+            save(self._change_among(finding.resources))  # only the real call shows how the file is edited
         result = await self._recreate_group(remote, finding.resources)
         return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note)
+
+    async def repeat(self, remote: Remote, **options: Any) -> RemovalAnswer:
+        """Make the call whether or not it changes an attribute, with further `options`."""
+        result = await remote.module(self._module, self._args | options, check_mode=False)
+        return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE)
+
+    def _loss(self) -> str:
+        removal = self._removal
+        if removal.disposition is not Disposition.REMOVE:
+            return ""
+        return lost_as_a_whole(removal, self._original_args) or kind_of(removal.key.kind).lost_by_removal
+
+    def _change_among(self, resources: Collection[Resource]) -> Resource:
+        """Return the change of the removal's own resource. A service that is only stopped counts as removed, too."""
+        change = next(resource for resource in resources if resource.id == self._removal.key.id)
+        if self._removal.disposition is Disposition.REMOVE:
+            return with_loss(replace(change, after=None), self._loss())
+        return replace(change, after={**(change.before or {}), **(change.after or {})})
 
     async def _keep_other_groups(self, remote: Remote, granted: set[str]) -> None:
         """Make the call take the user out of the `granted` groups, and leave all other memberships as they are now."""
@@ -142,11 +218,10 @@ class ModuleUndo:
         removal = self._removal
         target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
         if target is not None and target.before is None and removal.entry.attributes is not None:
-            return RemovalAnswer(Status.GONE)
+            return _not_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
-            failed = failure(probe.result)
-            is_roll_back = removal.former and removal.rule.roll_back
-            return RemovalAnswer(Status.LEFT, f"cannot be undone: {failed.reason}") if is_roll_back else failed
+            failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
+            return _not_yet(failed.reason) if removal.returns or (removal.former and removal.rule.roll_back) else failed
         if not probe.result.get("changed"):
             if target is not None and "side_by_side" in (target.before or ()):
                 return RemovalAnswer(Status.LEFT, "several versions of it are installed side by side")
@@ -155,7 +230,9 @@ class ModuleUndo:
         if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "its module would change another resource, too")
         observed, former = target.before or {}, removal.former or {}
-        for name, expected in self._expected.items():
+        if self._is_absent and observed and removal.rule.same:
+            return RemovalAnswer(Status.LEFT, "it has been created again since, and differs")
+        for name, expected in () if removal.force else self._expected.items():
             # An attribute that is already back at its former value is no obstacle.
             if name in observed and observed[name] not in (expected, former.get(name)):
                 return _CHANGED
@@ -172,6 +249,10 @@ class ModuleUndo:
                 args = {"name": resource.id.identity, "gid": resource.before.get("gid")}
                 return await remote.module("ansible.builtin.group", args, check_mode=False)
         return {}
+
+
+def _not_yet(reason: str) -> RemovalAnswer:
+    return RemovalAnswer(Status.LEFT, f"cannot be undone: {reason}", obstacle=Obstacle.MISSING)
 
 
 def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes) -> set[str] | None:

@@ -32,14 +32,14 @@ from pyplay.planning.remove.notifying import naming_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.reverting import (
-    carry_out,
+    conclude,
     confirm,
     end_command,
     lock_scopes,
     open_command,
     report_unsettled,
 )
-from pyplay.planning.remove.selection import Selection
+from pyplay.planning.remove.selection import Selection, count_left, left_note, reopened, with_commands
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.remove.staying import PlannedResources, decide
 from pyplay.planning.remove.task_order import edges_of, in_reverse
@@ -72,10 +72,10 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
             probed = with_actions(naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
             probed = selection.without_heirs(probed)
-            code = confirm(remover, probed, "destroy", notes, ask=not auto_approve)
+            code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
             if code is None:
                 code = _carry_out_destroy(remover, probed, stack)
-            code = code or _report_not_reverted(remover, selection.not_reverted(probed))
+            code = code or _report_not_reverted(remover, selection.not_reverted(probed, force=request.force_removal))
             unsettled_code = report_unsettled(remover, stack)
             return end_command(history, code or unsettled_code)
 
@@ -97,21 +97,39 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
         return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
 
+    def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
+        return selection.has(entry, claim) if selection.named else remover.may_take_data(stack, entry, claim)
+
+    def claims_in(scope: str) -> Iterator[Claim]:
+        return (claim for entry in reopened(ledger.entries(scope).values(), is_asked_for) for claim in entry.claims)
+
     scopes = ledger.scopes(stack)
-    with lock_scopes(remover, scopes, stack, "destroy", takes=locks and bool(scopes)) as covered:
+    with_data, force = project.request.with_data, selection.named if project.request.force_removal else ()
+    with lock_scopes(remover, scopes, claims_in, stack, "destroy", takes=locks and bool(scopes)) as covered:
         removals, errors = list[Removal](), list["Diagnostic"]()
         task_dependencies = edges_of(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
             shared = {key for key, claim in claims if claim.stack != stack and claim.present}
             ends = partial(is_ending, shared)
-            with_data = project.request.with_data
-            decided = decide(entries.values(), ends, PlannedResources(), remover.rule, with_data=with_data)
+            candidates = reopened(entries.values(), is_asked_for)
+            decided = decide(candidates, ends, PlannedResources(), remover.rule, with_data=with_data, force=force)
             ordered = in_reverse(decided, task_dependencies) if task_dependencies else decided
             removals += map(_explain_absent_resource, ordered)
             errors += check_removals(decided, entries, "destroy")
         refuse(errors)
         yield removals
+
+
+def _orphans(remover: Remover, stack: str, removals: Sequence[Removal], notes: Sequence[str]) -> Orphans:
+    """Return what a destroy shows: its probed `removals`, and `notes`."""
+    ledger, listed = remover.ledger, {removal.key for removal in removals}
+    unlisted = (
+        [entry for key, entry in ledger.entries(scope).items() if key not in listed] for scope in ledger.scopes(stack)
+    )
+    left = sum(count_left(entries, stack) for entries in unlisted)
+    orphans = Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes, *left_note(left)))
+    return with_commands(orphans, remover.project.request, stack)
 
 
 def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
@@ -136,7 +154,11 @@ def _nothing_to_destroy(stack: str) -> str:
 
 def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
-    code = carry_out(remover, removals, stack, "destroy") if removals else 0
+    if not removals:
+        return 0
+    with remover.as_run(stack, "destroy", removals):
+        remover.carry_out(removals)
+    code = conclude(remover, removals, "destroy")
     if not code and not remover.project.request.only:
         _drop_pending_handlers(remover, stack, {removal.claim.host for removal in removals})
     return code
@@ -183,8 +205,9 @@ def plan_destroy(project: Project, console: Console) -> Plan:
         stack, remover = stack_of(project), Remover(project, console, ledger)
         with _destroying(remover, stack, project_of(project), locks=False) as decided:
             removals = probe(remover, remover.spare_shared(decided), diff=True)
-        notes = remover.notes() if ledger.scopes(stack) else (_nothing_to_destroy(stack),)
-        notes += tuple(stack_notes(project, ledger, stack, decided))
+        notes = [] if ledger.scopes(stack) else [_nothing_to_destroy(stack)]
+        notes += stack_notes(project, ledger, stack, decided)
+        orphans = _orphans(remover, stack, with_actions(naming_handlers(removals)), notes)
         basis = Basis(
             lineage=ledger.lineage(),
             workspace=ledger.workspace,
@@ -194,7 +217,6 @@ def plan_destroy(project: Project, console: Console) -> Plan:
             serial=ledger.serial(),
             project=project_of(project),
         )
-    orphans = Orphans(removals=tuple(with_actions(naming_handlers(removals))), prunes=True, notes=notes)
     return Plan(hosts={}, ledger=basis, orphans=orphans, destroys=True)
 
 

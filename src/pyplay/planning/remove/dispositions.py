@@ -4,7 +4,7 @@ A task's *claim* on the resource then ends, and the resource gets a `Disposition
 
     REMOVE   pyplay has created it
     RESTORE  it was there before, and pyplay has changed it
-    FORGET   it was found as it is, or cannot be reverted; it only leaves the ledger
+    FORGET   it was found as it is, or cannot be reverted; the ledger keeps it as *left*
     KEEP     something that stays needs it, as a file needs its directory
     RELEASE  another task still manages it, so only the claim goes
 
@@ -29,6 +29,7 @@ if TYPE_CHECKING:
 
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
+FORCE, WITH_DATA = "--force", "--with-data"
 MAY_HAVE_EXISTED = "cannot be undone: it may have existed before pyplay changed it"
 
 
@@ -59,7 +60,7 @@ def own_disposition(
     if is_absent and not may_roll_back:
         return replace(removal, disposition=Disposition.RELEASE)
     if reason := _reason_to_forget(removal):
-        return replace(removal, reason=reason)
+        return left_in_place(removal, reason, _options_to_remove(removal))
     undo_data_digests = (entry.kept,) if entry.kept else ()
     removal = replace(removal, kept=undo_data_digests)
     if entry.ownership is Ownership.OWNED:
@@ -67,8 +68,45 @@ def own_disposition(
     return replace(removal, disposition=Disposition.RESTORE, former=entry.original)
 
 
+def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...] | None = None) -> Removal:
+    """Return `removal` changed so that its resource stays on the host. `Removal` explains `removable_with`.
+
+    The ledger forgets it altogether if the user has asked for that, or if pyplay has only touched it on the side.
+    """
+    is_side_effect = removal.is_implied and removal.entry.ownership is not Ownership.OWNED
+    remains = not (removal.is_spared or is_side_effect)
+    return replace(
+        removal, disposition=Disposition.FORGET, reason=reason, remains=remains, removable_with=removable_with
+    )
+
+
+def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
+    """Return the options with which `destroy --only` removes a resource that pyplay would leave by itself."""
+    if not can_be_forced(removal):
+        return None
+    if not removal.rule.data:
+        return (FORCE,)
+    return (WITH_DATA,) if removal.entry.ownership is Ownership.OWNED else (WITH_DATA, FORCE)
+
+
+def can_be_forced(removal: Removal) -> bool:
+    """Whether the resource can be removed without a record of how it was made. An archive or a `replace` cannot."""
+    is_edit = removal.key.identity.partition("#")[2].startswith("edit:")
+    return bool(removal.rule.remove) and removal.key.kind != "archive" and not is_edit
+
+
+def forced(removal: Removal) -> Removal:
+    """Return `removal` changed so that it removes its resource, whoever has made it."""
+    if not removal.is_work or not can_be_forced(removal) or (removal.rule.data and not removal.with_data):
+        return removal
+    kept = removal.kept if removal.disposition is Disposition.REMOVE else ()
+    return replace(
+        removal, disposition=Disposition.REMOVE, force=True, former=None, kept=kept, reason="", remains=False
+    )
+
+
 def _reason_to_forget(removal: Removal) -> str:
-    """Return why the resource must be left on the host and only dropped from the ledger, or ""."""
+    """Return why the resource must be left on the host, or ""."""
     entry, rule, claim = removal.entry, removal.rule, removal.claim
     owned = entry.ownership is Ownership.OWNED
     can_restore = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)

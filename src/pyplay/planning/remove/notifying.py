@@ -1,8 +1,8 @@
 """Run the handlers of removed resources: nginx must be reloaded when a site's file goes, as it was when it came.
 
 The task may be deleted by then, so the ledger stores the names that it notified. A prune looks those up in the host's
-plays, and then runs the plays once more without their tasks, which only flushes the handlers. Undo and destroy run no
-playbook, so they only name the handlers.
+plays, and then runs the plays once more without their tasks, which only flushes the handlers. An undo does the same,
+or leaves them pending. A destroy only names them.
 """
 
 from __future__ import annotations
@@ -14,7 +14,11 @@ from functools import cache, partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.engine.context import Observer
-from pyplay.planning.model.steps import CONTROLLER, HostPlan
+from pyplay.inventory.patterns import HostNames
+from pyplay.ledger.model import Key
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.pending_handlers import (
     PendingNotifications,
@@ -25,8 +29,10 @@ from pyplay.planning.record.pending_handlers import (
     write_pending,
 )
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
+from pyplay.planning.remove.order import needs_of, users_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.report.names import ReporterChoice
+from pyplay.resume.pending_handlers import with_removed
 from pyplay.run.console import Console
 from pyplay.run.runs import run_playbooks
 from pyplay.source.shapes import is_map
@@ -37,29 +43,59 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from pyplay.contract.messages import TaskResult
+    from pyplay.diagnostics.model import Diagnostic
     from pyplay.engine.batch import Batch
     from pyplay.engine.context import RunContext
     from pyplay.engine.handlers import Handlers
     from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.run import LoadedPlaybook
-    from pyplay.planning.model.removals import Removal
-    from pyplay.planning.model.steps import Plan
+    from pyplay.ledger.model import Claim
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.remover import Remover
     from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
 
 
+def _is_emptied(removal: Removal, claim: Claim) -> bool:
+    """Whether `removal` takes away a path that was made only to hold the lines of the task of `claim`."""
+    holds_parts = bool(claim.along) and all(kind_of(name.kind).is_part for name in claim.along)
+    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and claim.implied and holds_parts
+
+
+def _notifying(removal: Removal) -> list[Claim]:
+    """Return the claims whose handlers `removal` notifies. An emptied file leaves that to its lines."""
+    return [claim for claim in removal.claims if removal.changes and not _is_emptied(removal, claim)]
+
+
+def _read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
+    """Return what goes only after the handlers: the files of the lines that notify, and what those files need.
+
+    A handler such as postmap must find its file empty, or the removed lines stay in force.
+    """
+    notifying = {removal.claim.claimant[:3] for removal in removals if removal.handlers}  # without the loop item
+    going = {removal.key: removal for removal in removals if removal.disposition is Disposition.REMOVE}
+    found = [each for each in going.values() if _is_emptied(each, each.claim) and each.claim.claimant[:3] in notifying]
+    late: set[Key] = set()
+    while found:
+        removal = found.pop()
+        late.add(removal.key)
+        needs = (*needs_of(removal.key.id, removal.entry.needs), *users_of(removal.claim.route))
+        found += (going[key] for need in needs if (key := Key(removal.key.scope, *need)) in going and key not in late)
+    return late
+
+
 def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
     """Return `removals`, each with the names that its tasks notify as `unnotified`."""
     named: list[Removal] = []
     for removal in removals:
-        names = tuple(dict.fromkeys(name for claim in removal.claims for name in claim.notify))
-        named.append(replace(removal, unnotified=names) if removal.changes and names else removal)
+        names = tuple(dict.fromkeys(name for claim in _notifying(removal) for name in claim.notify))
+        named.append(replace(removal, unnotified=names) if names else removal)
     return named
 
 
-def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> list[Removal]:
+def with_handlers(
+    project: Project, plays_by_host: Mapping[str, Sequence[str]], removals: Sequence[Removal]
+) -> list[Removal]:
     """Return `removals` with the handlers that they notify, and with those that no play of their hosts has."""
 
     @cache
@@ -71,8 +107,8 @@ def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> 
 
     def resolved(removal: Removal) -> Removal:
         handlers: dict[tuple[str, str, str], None] = {}  # an ordered set of (host, play, name)
-        for claim in removal.claims:  # the ledger's record of each task that managed the resource
-            plays = plan.hosts.get(claim.host, HostPlan()).plays
+        for claim in _notifying(removal):  # the ledger's record of each task that managed the resource
+            plays = plays_by_host.get(claim.host, ())
             own_plays = [play for play in plays if claim.address.startswith(play + SEPARATOR)]
             searched = [*own_plays, *plays]  # the others count, too, since the task's play may have been renamed
             for name in claim.notify:
@@ -85,44 +121,70 @@ def with_handlers(project: Project, plan: Plan, removals: Sequence[Removal]) -> 
     return [resolved(removal) if removal.unnotified else removal for removal in naming_handlers(removals)]
 
 
-class PruneHandlers(Observer):
-    """Runs the handlers of `removals`.
+def with_undone_handlers(removals: Iterable[Removal]) -> list[Removal]:
+    """Return the `removals` of an undo with the handlers of their tasks, in whichever play those are."""
+    return [
+        replace(
+            removal, handlers=tuple((claim.host, "", name) for claim in _notifying(removal) for name in claim.notify)
+        )
+        for removal in removals
+    ]
 
-    Create this before anything is removed. It stores the handlers as pending, so that a crash cannot lose them.
+
+class RemovalHandlers(Observer):
+    """Runs the handlers of removals in `playbooks`. Without those, the handlers only become pending.
+
+    A prune has the `recording` of its apply, and the `answers` that this has got for `vars_prompt`, by the play's
+    address and the variable.
     """
 
     def __init__(
-        self, remover: Remover, playbooks: Sequence[LoadedPlaybook], recording: Recording, removals: Sequence[Removal]
+        self,
+        remover: Remover,
+        stack: str,
+        playbooks: Sequence[LoadedPlaybook],
+        recording: Recording | None = None,
+        answers: Mapping[tuple[str, str], object] | None = None,
     ) -> None:
-        self._remover, self._recording = remover, recording
+        self._remover, self._stack, self._recording, self._answers = remover, stack, recording, answers
         self._history = remover.console.history() if remover.console.history else None
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
-        self._planned = _pending_for(removals)
-        self._earlier = read_pending(recording.ledger, recording.stack) if self._planned else {}
-        self._answers: Mapping[tuple[str, str], object] = {}
+        self._earlier: Mapping[str, Mapping[str, str]] = {}  # what was pending before
         self._batches: list[Batch] = []
-        add_pending(recording.ledger, recording.stack, self._planned)
 
-    def flush(self, answers: Mapping[tuple[str, str], object]) -> int:
-        """Run the handlers of the removals that have changed a host, and return the exit code. Raises AuthorError.
+    def around(self, removals: Sequence[Removal]) -> int:
+        """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError."""
+        remover, planned = self._remover, _pending_for(removals)
+        self._earlier = read_pending(remover.ledger, self._stack) if planned else {}
+        add_pending(remover.ledger, self._stack, planned)  # first, so that a crash cannot lose them
+        late = _read_by_handlers(removals) if self._playbook_of else set["Key"]()
+        remover.carry_out([removal for removal in removals if removal.key not in late])
+        changed_machines = {removal.machine for removal in remover.done}
+        waiting = [removal for removal in removals if removal.key in late]
+        notifying = [*remover.done, *(removal for removal in waiting if removal.machine in changed_machines)]
+        due = _pending_for(notifying)
+        self._save({host: due.get(host, {}) for host in planned})  # drops those of removals that did not happen
+        pending = PendingNotifications(self, due, self._save, warn=self._warn_if_given_up)
+        code = self._flush(notifying, pending) if due and self._playbook_of else 0
+        if waiting_hosts := sorted(host for host in due if pending.of(host)):
+            remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; the next apply runs them.")
+        remover.carry_out([removal for removal in waiting if not (code and removal.claim.host in waiting_hosts)])
+        return code
 
-        `answers` are those that the apply has got for `vars_prompt`, by the play's address and the variable.
-        """
-        self._answers = answers
-        project, recording = self._remover.project, self._recording
-        due = _pending_for(self._remover.done)
+    def _save(self, pending: Mapping[str, Mapping[str, str]]) -> None:
+        """Store `pending` in the ledger, together with what was pending before the removals."""
+        by_host = {host: {**self._earlier.get(host, {}), **pending[host]} for host in pending}
+        write_pending(self._remover.ledger, self._stack, by_host)
 
-        def save(pending: Mapping[str, Mapping[str, str]]) -> None:
-            """Store `pending` in the ledger, together with what was pending before the prune."""
-            by_host = {host: {**self._earlier.get(host, {}), **pending[host]} for host in pending}
-            write_pending(recording.ledger, recording.stack, by_host)
+    def _warn_if_given_up(self, warning: Diagnostic) -> None:
+        if warning.code == "handler-given-up":  # `result_received` reports all else
+            self._remover.project.warn(warning)
 
-        save({host: due.get(host, {}) for host in self._planned})  # drops those of removals that did not happen
-        if not due:
-            return 0
-        addresses = {play for removal in self._remover.done for _, play, _ in removal.handlers}
-        plays = [play for play in project.loader.plays.values() if play.address in addresses]
-        pending = PendingNotifications(self, due, save)
+    def _flush(self, removals: Sequence[Removal], pending: PendingNotifications) -> int:
+        """Run the plays that have the handlers of `removals`, and return the exit code."""
+        project, recorder = self._remover.project, self._recording and self._recording.recorder
+        addresses = {play for removal in removals for _, play, _ in removal.handlers}
+        plays = [play for play in project.loader.plays.values() if not addresses.isdisjoint((play.address, ""))]
         console = Console(
             project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
         )
@@ -131,19 +193,15 @@ class PruneHandlers(Observer):
                 project,
                 console,
                 [("", plays)],
-                mode=partial(plain_mode, recording.recorder.ledger_view),
+                mode=partial(plain_mode, recorder.ledger_view) if recorder else plain_mode,
                 observer=pending,
-                observing=recording.recorder.observing,
-                tracking=self._without_tasks,
+                observing=recorder.observing if recorder else nullcontext,
+                tracking=self._after_apply if recorder else self._without_apply,
             )
-            pending.end_includes(() if code else due)
+            pending.end_includes(() if code else _pending_for(removals))
         finally:
             pending.write()
             self._log_pending(pending)
-        if waiting_hosts := sorted(host for host in due if pending.of(host)):
-            self._remover.print_line(
-                f"Handlers are still pending on {', '.join(waiting_hosts)}; the next apply runs them."
-            )
         return code
 
     def _log_pending(self, pending: PendingNotifications) -> None:
@@ -160,7 +218,20 @@ class PruneHandlers(Observer):
         """Remember the batch, which knows the names of its handlers."""
         self._batches.append(cast("Batch", batch))
 
-    def _without_tasks(self, context: RunContext) -> AbstractContextManager[RunContext]:
+    def _without_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
+        """Return `context`, changed so that the plays only find the variables of their handlers, and flush those."""
+        from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
+
+        project, changed = self._remover.project, self._registered_names()
+        hosts = sorted({host for removal in self._remover.done for host, _, _ in removal.handlers})
+        notifying = (task for task in project.loader.tasks.values() if task.notify)
+        for name in {task.register for task in notifying if isinstance(task.register, str)}:
+            for host in hosts:
+                context.recorder.write(host, "set_facts", {name: {"changed": (host, name) in changed, "failed": False}})
+        options = replace(context.options, limit=HostNames(",".join(hosts)))
+        return nullcontext(replace(context, options=options, targeted=targets_of(project).before_handlers()))
+
+    def _after_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
         """Return `context`, changed so that the plays only flush their handlers, with the variables of the apply."""
         store = self._remover.project.store
         for host in (*context.inventory.hosts, CONTROLLER):
@@ -174,7 +245,7 @@ class PruneHandlers(Observer):
         return nullcontext(replace(context, targeted=_no_task))
 
     def _registered_names(self) -> set[tuple[str, str]]:
-        """Return the host and the `register` variable of each task that has lost a resource in this prune."""
+        """Return the host and the `register` variable of each task that has a resource among the removals."""
         tasks = self._remover.project.loader.tasks.values()
         names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
         claims = (claim for removal in self._remover.done for claim in removal.claims)
@@ -182,15 +253,17 @@ class PruneHandlers(Observer):
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
         """Return the apply's answer instead of asking again."""
-        del ask
-        return self._answers.get((play.address, str(entry["name"])))
+        return ask() if self._answers is None else self._answers.get((play.address, str(entry["name"])))
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Report the result of a handler. A failure that is neither ignored nor rescued fails its host's status."""
         name = task.titled(result.name or task.action)
+        is_handler = iterator.state(result.host).in_handlers
+        if not is_handler and (result.ignored or not (result.failed or result.unreachable)):
+            return
         if result.failed or result.unreachable:
             detail = "" if result.private else f": {str(result.result.get('msg'))[:MAX_REASON_LENGTH]}"
-            failure = f"The handler {name} failed on {result.host}{detail}"
+            failure = f"The {'handler' if is_handler else 'task'} {name} failed on {result.host}{detail}"
             self._remover.print_line(failure)
             if self._history is not None and not result.ignored and not iterator.state(result.host).guarded:
                 self._history.reverted(result.host, name, task.action, (), failure)
@@ -207,8 +280,15 @@ def _no_task(_task: Task) -> bool:
 def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
     """Return the notifications of `removals` by host, in the form in which the ledger stores pending ones."""
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
-    for removal in removals:
+    removed: defaultdict[str, list[str]] = defaultdict(list)
+    for removal in sorted(removals, key=lambda removal: removal.is_implied):
         for host, _play, name in removal.handlers:
             notifier = next(claim for claim in removal.claims if claim.host == host and name in claim.notify)
             pending[host] |= notifications((name,), notifier.address)
-    return dict(pending)
+        is_whole = removal.key.kind in ("path", "package", "service") and not removal.entry.is_hidden
+        if removal.disposition is Disposition.REMOVE and is_whole:
+            removed[removal.claim.host].append(removal.key.identity.partition(":")[0].removesuffix(".service"))
+    return {
+        host: {key: with_removed(notifier, removed[host]) for key, notifier in handlers.items()}
+        for host, handlers in pending.items()
+    }

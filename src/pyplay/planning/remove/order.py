@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId
+from pyplay.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -46,6 +47,11 @@ def users_of(route: JsonObject) -> list[ResourceId]:
     return [ResourceId("user", route[name]) for name in ("ansible_user", "ansible_become_user") if name in route]
 
 
+def may_need_server(removal: Removal) -> bool:
+    """Whether `removal` may work only while a service runs, as that of a database does."""
+    return not traits_of(removal.claim.module).name and not removal.key.identity.startswith("/")
+
+
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
     """Return the removals of one machine in execution order. Unrelated resources are removed newest first.
 
@@ -54,9 +60,12 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
     ranked = sorted(removals, key=lambda removal: (kind_of(removal.key.kind).rank, -removal.claim.order, removal.key))
     # From here on, a removal is its number in `ranked`. Of those that are ready, the lowest goes first.
     numbers = {removal.key.id: number for number, removal in enumerate(ranked)}
+    services = [removal for removal in ranked if removal.key.kind == "service"]
     needs: list[list[int]] = []
     for removal in ranked:
         dependencies = needs_of(removal.key.id, removal.entry.needs)
+        if may_need_server(removal):
+            dependencies.update(service.key.id for service in services if service.claim.order < removal.claim.order)
         needs.append([numbers[dependency] for dependency in dependencies if dependency in numbers])
     dependent_count = Counter(need for needed in needs for need in needed)
     ready = [number for number in range(len(ranked)) if not dependent_count[number]]

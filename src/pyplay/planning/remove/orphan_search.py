@@ -9,6 +9,7 @@ been skipped only because a variable is missing. It stays, and the user gets the
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Ownership
@@ -20,7 +21,7 @@ from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.memberships import with_revocations
 from pyplay.planning.remove.order import in_order, needs_of
 from pyplay.planning.remove.orphans import ScopeView
-from pyplay.planning.remove.selection import removal_command
+from pyplay.planning.remove.selection import count_left, left_note, removal_command, reopened, with_commands
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.remove.staying import decide
 from pyplay.playbook.action_table import traits_of
@@ -44,13 +45,16 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     removals, unproven = list[Removal](), list[Removal]()
     undecided: set[str] = set()  # the names of tasks
     unwanted: list[ClaimId] = []
+    left = 0
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     acting_hosts = _hosts_acting_in_scopes(plan)
     # The entries of a *void* scope may describe another machine than the one that has its name now.
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
-        entries = ledger.entries(scope).values()
+        entries = reopened(ledger.entries(scope).values(), partial(remover.may_take_data, basis.stack))
         view = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
         removals += _removals_in_scope(remover, view, entries)
+        if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
+            left += count_left(entries, basis.stack, [entry.key.id for entry in entries if view.manages(entry)])
         unwanted += (
             (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
         )
@@ -65,6 +69,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         unproven += _with_commands(project, staying)
     removals = remover.spare_shared(removals, plan, basis.machines)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
+    notes += left_note(left)
     if prunes:
         notes += stack_notes(project, ledger, basis.stack, removals)
         notes += _untracked_modules_note(plan)
@@ -72,7 +77,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     orphans = Orphans(
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
-    return orphans, unproven
+    return with_commands(orphans, project.request, basis.stack), unproven
 
 
 def _removals_in_scope(remover: Remover, view: ScopeView, entries: Collection[LedgerEntry]) -> list[Removal]:
@@ -103,8 +108,7 @@ def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Rem
     """Yield those of `staying` that pyplay has changed, with commands that work from top to bottom.
 
     An *observed* resource, which pyplay has never had to change, is not listed. But it keeps what it needs, as
-    `~/.profile` does its owner. So the first command that it would stop names it too, which only drops it from the
-    ledger.
+    `~/.profile` does its owner. So the first command that it would stop names it too, which leaves it in place.
     """
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}

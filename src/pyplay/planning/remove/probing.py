@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
+from pyplay.planning.remove.order import may_need_server
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
 from pyplay.startup.dataclass import replace
@@ -37,7 +38,24 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     remover.call_machines(removals, on_outcomes, check=True, diff=diff)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
     probed = (apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
+    units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
+    probed = [_stopped(each) if each.key in units else each for each in probed]
+    # `destroy --only` will not reach a database whose server has gone.
+    without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}
+    without_server.update(scope for scope, _, _ in units)
+    probed = (
+        replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
+        for each in probed
+    )
     return tuple(_with_shown_diff(remover, removal) for removal in probed)
+
+
+def _stopped(service: Removal) -> Removal:
+    """Return the removal of a service whose package goes. It is stopped first, which records its state for an undo."""
+    if not service.remains:
+        return service
+    rule, reason = replace(service.rule, remove={"state": "stopped"}), "it goes with its package"
+    return replace(service, disposition=Disposition.REMOVE, rule=rule, reason=reason, former=None, remains=False)
 
 
 def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:

@@ -24,11 +24,12 @@ from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.memberships import is_still_revoked
-from pyplay.planning.remove.notifying import PruneHandlers, with_handlers
+from pyplay.planning.remove.notifying import RemovalHandlers, with_handlers
 from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.orphan_search import search_ledger
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover, by_scope
+from pyplay.planning.remove.selection import undo_command
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
 
@@ -74,7 +75,8 @@ def with_removals(
     remover = Remover(project, console, ledger)
     orphans, unproven = _find_orphans(remover, plan, basis, trace)
     plan = _with_probed(remover, plan, basis, orphans)
-    removals = (*with_handlers(project, plan, plan.orphans.removals), *unproven)
+    plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
+    removals = (*with_handlers(project, plays_by_host, plan.orphans.removals), *unproven)
     return replace(plan, orphans=replace(plan.orphans, removals=removals))
 
 
@@ -185,10 +187,12 @@ def prune(
         remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
     due = [removal for removal in orphans.removals if removal.key.scope not in unfinished_by_scope]
     removals = list(recheck_orphans(remover, due, recording.run))
-    handlers = PruneHandlers(remover, playbooks, recording, removals)
-    code, counts = remover.carry_out(removals, recording.stack, "prune")
-    remover.print_line(f"Pruned: {counts}.")
-    return handlers.flush(answers) or code
+    with remover.as_run(recording.stack, "prune", removals):
+        code = RemovalHandlers(remover, recording.stack, playbooks, recording, answers).around(removals)
+    remover.print_line(f"Pruned: {remover.totals}.")
+    if remover.done:
+        remover.print_line(f"To take it back: {undo_command(project.request, recording.run)}")
+    return code or remover.code
 
 
 def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
@@ -245,4 +249,4 @@ def _has_changed(removal: Removal, current: LedgerEntry | None, run: str) -> boo
         return True
     if removal.revoked:  # a user who stays, and only leaves some groups
         return not is_still_revoked(removal, current, run)
-    return (current.claims, current.ownership) != (removal.entry.claims, removal.entry.ownership)
+    return (current.last_claims, current.ownership) != (removal.entry.claims, removal.entry.ownership)

@@ -6,6 +6,7 @@ call (see `undo_module`). Any other resource is undone by the module that manage
 This code runs in a worker, and calls modules without a playbook (see `direct_calls`).
 
 A real run stops at the first resource that is not removed, because that one may need those that come after it.
+Resources that an undo brings back are different: one that fails is tried again when others have returned.
 
 A removal's *claim* is the ledger's record of the task that made the resource. Its *route* has the variables that chose
 the task's user, such as `ansible_become_user`.
@@ -14,25 +15,30 @@ the task's user, such as `ansible_become_user`.
 from __future__ import annotations
 
 import json
-from itertools import chain, groupby
+from functools import partial
+from itertools import chain, groupby, takewhile
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
+from pyplay.ledger.resources.entries import BadEntryError
 from pyplay.ledger.resources.kept import PLACE
-from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
+from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.record.examine import place_of
 from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.outcomes import batch_of
+from pyplay.planning.remove.order import users_of
+from pyplay.planning.remove.outcomes import batch_of, save_changes
+from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.safe_routes import safe_route, untrusted_creator
 from pyplay.planning.remove.undo_data import undo_data_of
 from pyplay.planning.remove.undo_module import (
     arguments_for,
     build_undo_module,
+    change_in,
     item_for,
     outcome_of,
     size_of,
@@ -46,13 +52,13 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.actions.base import Remote
-    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.direct_mode import DirectAccess
+    from pyplay.source.shapes import JsonObject
 
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
 _MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C
-_STOPS = (Status.LEFT, Status.FAILED)
 _OTHER_PLACE = "it was made in another account or region than the one in use; check the environment and the profile"
 _UNKNOWN_PLACE = (
     "it was not found, but may be in another account or region; if it is gone, drop it with `pyplay ledger forget`"
@@ -66,11 +72,19 @@ _OTHER_MACHINE = (
 class RemovalCall:
     """Carries out `removals`. If `check` is set, it only predicts their outcomes, with their `diff` if wanted.
 
-    A removal is sent only to the machine that has reported its resource.
+    A removal is sent only to the machine that has reported its resource. With a `run`, it is first recorded as a
+    change of that run.
     """
 
-    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, diff: bool = False) -> None:
-        self._diff = diff
+    def __init__(
+        self, ledger: Ledger, removals: Sequence[Removal], run: str = "", *, check: bool, diff: bool = False
+    ) -> None:
+        self._diff, self._run = diff, "" if check else run
+        self._returning = {
+            removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
+        }
+        self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
+        self._is_retrying = False
         self._ledger, self._removals, self._check = ledger, removals, check
         self._leaving = {removal.key.id for removal in removals}
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
@@ -79,16 +93,30 @@ class RemovalCall:
 
     async def __call__(self, connect: DirectAccess) -> list[RemovalAnswer]:
         """Return the outcomes in order. Unless `check` is set, stop at the first resource that is not removed."""
+        outcomes = await self._attempt(connect, self._removals)
+        if self._check:
+            return _with_undecided(self._removals, outcomes)
+        self._is_retrying, has_progressed = True, len(outcomes) == len(self._removals)
+        while has_progressed:
+            waiting = [n for n, removal in enumerate(self._removals) if removal.returns and not outcomes[n].is_complete]
+            answers = await self._attempt(connect, [self._removals[number] for number in waiting])
+            for number, answer in zip(waiting, answers, strict=False):
+                outcomes[number] = answer
+            has_progressed = any(answer.is_complete for answer in answers)
+        return outcomes
+
+    async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
         outcomes: list[RemovalAnswer] = []
-        for removals, items in self._calls():
+        for removals, items in self._calls(due):
             try:
                 answers = await self._remove_with_actions(connect, removals, items)
             except HostUnreachable as error:
                 return [*outcomes, failure({"msg": error})]
-            except (AuthorError, BecomeError, RunnerError) as error:
+            except (AuthorError, BadEntryError, BecomeError, RunnerError) as error:
                 answers = [failure({"msg": error})] * len(removals)
             outcomes += answers
-            stops = any(answer.halts or answer.status in _STOPS for answer in answers)
+            answered = zip(removals, answers, strict=False)
+            stops = any(answer.halts or not (answer.is_complete or removal.returns) for removal, answer in answered)
             if len(answers) < len(removals) or (stops and not self._check):
                 break
         return outcomes
@@ -103,6 +131,8 @@ class RemovalCall:
         first = removals[0]
         if (route := safe_route(self._ledger, first)) is None:
             return [RemovalAnswer(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
+        if self._check and first.returns and not self._returning.isdisjoint(users_of(route)):
+            return [RemovalAnswer(Status.DONE, is_undecided=True)] * len(removals)
         identity = await connect.identify(route)
         recorded_machine = self._ledger.document(MACHINE, first.machine).body
         if not all(may_use(recorded_machine, identity, removal.key, removal.claim) for removal in removals):
@@ -115,23 +145,25 @@ class RemovalCall:
         if halts:
             return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=complaints, halts=True)]
 
-        if items:
+        if items and self._run:
+            answers = await self._save_and_remove(connect(route), route, removals, items)
+        elif items:
             answers = await self._remove_directly(connect(route, check_mode=self._check), items)
         else:
             answers = [await self._remove_by_module(connect, first)]
 
-        are_all_done = len(answers) == len(removals) and not any(answer.status in _STOPS for answer in answers)
+        are_all_done = len(answers) == len(removals) and all(answer.is_complete for answer in answers)
         actions_after = removals[-1].after if are_all_done and not self._check else ()
         later_complaints, halts = await _run_actions(connect, self._ledger, actions_after)
         answers[-1] = replace(answers[-1], complaints=(*complaints, *later_complaints), halts=halts)
         return answers
 
-    def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
+    def _calls(self, due: Sequence[Removal]) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
         """Group the removals into calls, and yield a pair (removals, items) for each call.
 
         `items` are the arguments for the undo module. They are empty unless the removals are direct.
         """
-        groups = groupby(self._removals, lambda removal: (uses_undo_module(removal), safe_route(self._ledger, removal)))
+        groups = groupby(due, lambda removal: (uses_undo_module(removal), safe_route(self._ledger, removal)))
         for (is_direct, route), group in groups:
             direct = is_direct and route is not None
             removals: list[Removal] = []
@@ -155,10 +187,13 @@ class RemovalCall:
     def _item(self, removal: Removal) -> dict[str, Any]:
         undo_data = undo_data_of(self._ledger, removal)
         item = item_for(removal, undo_data, untrusted_creator(removal, undo_data)) | {"diff": self._diff}
-        if removal.key.kind == "package":  # these decide which packages dnf protects
+        if removal.key.kind == "package":  # these decide which packages dnf protects, and which it offers
             arguments = self._arguments(removal) or {}
-            names = ("conf_file", "releasever", "disable_excludes", "use_backend")
-            item["options"] = {name: str(arguments[name]) for name in names if arguments.get(name)}
+            names = ("conf_file", "releasever", "disable_excludes", "use_backend", "enablerepo")
+            given = {name: arguments[name] for name in names if arguments.get(name)}
+            item["options"] = {
+                name: ",".join(map(str, value if is_list(value) else [value])) for name, value in given.items()
+            }
         return item
 
     def _arguments(self, removal: Removal) -> Mapping[str, Any] | None:
@@ -180,7 +215,9 @@ class RemovalCall:
             return RemovalAnswer(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         undo_data = undo_data_of(self._ledger, removal)
-        altered = undo_data.get("altered", removal.entry.attributes or {})  # the attributes that pyplay has changed
+        call = ModuleUndo(removal, arguments, undo_data)
+        if removal.returns:
+            return await self._bring_back(remote, removal, call)
         if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
             # The undo module only checks that the group is unused, apart from the users who are about to leave it.
             name = removal.key.identity
@@ -188,7 +225,7 @@ class RemovalCall:
             [outcome] = await self._remove_directly(remote, [{"kind": "group", "id": name, "leaving": leaving}])
             if outcome.status is not Status.DONE:
                 return outcome
-        outcome = await ModuleUndo(removal, arguments, altered).run(remote, self._leaving, check=self._check)
+        outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
             place = await place_of(remote, removal.claim.module, arguments)
             undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
@@ -200,16 +237,68 @@ class RemovalCall:
             self._users.append(removal)
         return outcome
 
+    def _save(self, removal: Removal, change: Resource) -> None:
+        if self._run:
+            save_changes(self._ledger, self._run, removal.claim.route, [(removal, change)])
+
+    async def _bring_back(self, remote: Remote, removal: Removal, call: ModuleUndo) -> RemovalAnswer:
+        """Make the `call` with which a resource returns."""
+        if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
+            # It has come as a dependency. Asking for it by name marks it as installed explicitly.
+            return RemovalAnswer(Status.DONE) if removal.is_implied or self._check else await call.repeat(remote)
+        if self._is_retrying and bare_name(removal.claim.module) == "apt" and not removal.is_implied:
+            await remote.module(removal.claim.module, {"update_cache": True})  # its repository may be back by now
+        outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
+        if not outcome.is_complete:
+            return outcome
+        self._reinstalled |= {each.id: each.after for each in call.resources if each.id.kind == "package"}
+        was_running = removal.key.kind == "service" and (removal.former or {}).get("state") == "started"
+        if was_running and self._reinstalled and not self._check:
+            return await call.repeat(remote, state="restarted")  # its package may have started it without its files
+        return outcome
+
+    async def _save_and_remove(
+        self, remote: Remote, route: JsonObject, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
+    ) -> list[RemovalAnswer]:
+        """Record what `items` are about to change, and then remove them, as many at a time as one answer can hold."""
+        outcomes: list[RemovalAnswer] = []
+        while (rest := items[len(outcomes) :]) and all(outcome.is_complete for outcome in outcomes):
+            answers = await self._ask(remote, rest, saves=True)
+            saved = list(takewhile(lambda answer: outcome_of(answer).is_complete, answers))
+            if not saved:
+                return [*outcomes, outcome_of(answers[0])]
+            answered = zip(removals[len(outcomes) :], saved, strict=False)
+            changes = [(each, change_in(answer, each)) for each, answer in answered if answer["status"] == Status.DONE]
+            save_changes(self._ledger, self._run, route, changes)
+            outcomes += await self._remove_directly(remote, rest[: len(saved)])
+        return outcomes
+
     async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[RemovalAnswer]:
-        """Send `items` to the undo module in one call, and return its answers in order."""
+        return list(map(outcome_of, await self._ask(remote, items, saves=False)))
+
+    async def _ask(self, remote: Remote, items: Sequence[Mapping[str, Any]], *, saves: bool) -> list[Any]:
+        """Send `items` to the undo module in one call, and return its answers in order. There is at least one."""
         # The undo module has no name to call it by. `examiner` has it sent in the place of `ping`.
-        options: dict[str, Any] = {"examiner": build_undo_module, "check_mode": self._check}
-        result = await remote.module("ansible.builtin.ping", {**arguments_for(items), "state": self._state}, **options)
+        options: dict[str, Any] = {"examiner": build_undo_module, "check_mode": self._check or saves}
+        arguments = {**arguments_for(items), "state": self._state, "saves": saves}
+        result = await remote.module("ansible.builtin.ping", arguments, **options)
         answers = result.get("answers")
         if result.get("failed") or not is_list(answers) or not answers:
-            return [failure(result)] * len(items)
-        self._state = result.get("state")
-        return [outcome_of(answer) for answer in answers[: len(items)]]
+            return [{"status": Status.FAILED, "reason": failure(result).reason}] * len(items)
+        if self._check:
+            self._state = result.get("state")
+        return answers[: len(items)]
+
+
+def _with_undecided(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
+    """Return the `outcomes` of check mode, in which a resource that lacks something may return after the others."""
+    if not any(outcome.status is Status.DONE for outcome in outcomes):
+        return outcomes
+    undecided = RemovalAnswer(Status.DONE, is_undecided=True)
+    answered = zip(removals, outcomes, strict=False)
+    return [
+        undecided if each.returns and outcome.obstacle is Obstacle.MISSING else outcome for each, outcome in answered
+    ]
 
 
 async def _run_actions(
@@ -236,7 +325,9 @@ def _is_member(user: Attributes, group: str) -> bool:
     return group in (user.get("group"), *groups_of(user))
 
 
-async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: DirectAccess) -> RemovalAnswer:
+async def remove_replaced(
+    ledger: Ledger, removals: Sequence[Removal], run: str, connect: DirectAccess
+) -> RemovalAnswer:
     """Carry out and record `removals`, just before the task that replaces them. All must be in the same scope.
 
     Nothing is removed unless all of the removals still match the plan.
@@ -250,12 +341,12 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
             return RemovalAnswer(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
     if obstacle := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
         return obstacle
-    outcomes = await RemovalCall(ledger, changing, check=False)(connect)
+    outcomes = await RemovalCall(ledger, changing, run, check=False)(connect)
     answered = zip(changing, outcomes, strict=False)
-    completed = [(removal, outcome) for removal, outcome in answered if outcome.status in (Status.DONE, Status.GONE)]
+    completed = [(removal, outcome) for removal, outcome in answered if outcome.is_complete]
     if len(completed) == len(changing):
         completed += [(removal, RemovalAnswer(Status.DONE)) for removal in removals if not removal.changes]
-    update(ledger, lambda: batch_of(ledger.entries(scope), completed))
+    update(ledger, lambda: batch_of(ledger.entries(scope), completed, run))
     complaints = tuple(text for outcome in outcomes for text in outcome.complaints)
     return _first_failure(changing, outcomes) or RemovalAnswer(Status.DONE, complaints=complaints)
 
@@ -265,7 +356,7 @@ def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer
     for removal, outcome in zip(removals, (*outcomes, RemovalAnswer(Status.FAILED, "no answer")), strict=False):
         if outcome.halts:
             return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
-        if outcome.status in (Status.LEFT, Status.FAILED):
+        if not outcome.is_complete:
             reason = shown_reason(removal, outcome.reason)
             return RemovalAnswer(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
     return None

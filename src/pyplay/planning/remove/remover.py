@@ -13,19 +13,19 @@ server such as a database. A removal's *machine* is where its module runs.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select_names
-from pyplay.ledger.documents import new_run, update
+from pyplay.ledger.documents import RUN, new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases, known_machines
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Ownership, Transaction
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import CONTROLLER, Plan
@@ -40,7 +40,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
@@ -52,6 +52,14 @@ FAILED = 2
 """The exit code for a failed removal. It is the same as for a failed task."""
 
 _VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "forgotten"}
+_LEFT = "left in place"
+
+
+def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
+    if removal.disposition is Disposition.FORGET and removal.remains:
+        return _LEFT
+    has_gone_by_itself = outcome.status is Status.GONE and removal.disposition is Disposition.REMOVE
+    return _VERBS.get(Disposition.FORGET if has_gone_by_itself else removal.disposition, "")
 
 
 def _grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
@@ -68,7 +76,8 @@ def by_scope(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
 
 
 def _by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
-    return _grouped(removals, lambda removal: removal.machine)
+    """Group `removals` by machine. Those at a server come first, since the machine may be about to stop it."""
+    return _grouped(sorted(removals, key=lambda each: each.key.scope == each.machine), lambda each: each.machine)
 
 
 class Remover:
@@ -76,7 +85,7 @@ class Remover:
 
     `settle` is a function that computes what a ledger entry becomes after its removal. The attribute `unknown_hosts`
     collects the hosts that have claims in the ledger but are not in the inventory, and `done` the removals that have
-    changed a host.
+    changed a host. `code` is the exit code so far.
     """
 
     def __init__(
@@ -88,10 +97,12 @@ class Remover:
     ) -> None:
         self.project, self.console, self.ledger, self._settle = project, console, ledger, settle
         self.unknown_hosts: set[str] = set()
-        self._counts: Counter[Disposition] = Counter()
+        self._counts: Counter[str] = Counter()  # by verb
+        self._run = ""  # the one among whose changes the removals are recorded
+        self._stopped: set[str] = set()  # machines
         self.done: list[Removal] = []
         self._completed: set[Key] = set()
-        self._code = 0
+        self.code = 0
 
     @cached_property
     def _declarations(self) -> Declarations:
@@ -100,6 +111,11 @@ class Remover:
     def rule(self, entry: LedgerEntry, claim: Claim) -> UndoRule:
         """Return the rule that says how to remove or restore the resource of `entry`."""
         return rule_of(self.ledger, self._declarations, entry, claim)
+
+    def may_take_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `stack` has left the resource of `entry` for its data, which this command may remove."""
+        is_own = claim.stack == stack and entry.ownership is Ownership.OWNED
+        return self.project.request.with_data and is_own and self.rule(entry, claim).data
 
     @cached_property
     def _selected_hosts(self) -> set[str]:
@@ -184,7 +200,10 @@ class Remover:
             answers = [RemovalAnswer(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer
             on_outcomes(requested[machine], answers)
 
-        calls = {name: RemovalCall(self.ledger, group, check=check, diff=diff) for name, group in requested.items()}
+        calls = {
+            name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
+            for name, group in requested.items()
+        }
         call_hosts(self.project, self.ledger, calls, on_answer=on_answer)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
@@ -193,49 +212,63 @@ class Remover:
             completed = [(removal, (outcomes or {}).get(removal.key, RemovalAnswer(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
             self._completed.update(removal.key for removal in group)
-            for removal, outcome in completed:  # what had gone by itself since the probe was only forgotten
-                self._counts[Disposition.FORGET if outcome.status is Status.GONE else removal.disposition] += 1
+            for removal, outcome in completed:
+                self._counts[_verb_for(removal, outcome)] += 1
                 if removal.changes and outcome.status is Status.DONE:
                     self.done.append(removal)
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
-        return batch_of(self.ledger.entries(scope), completed, self._settle)
+        return batch_of(self.ledger.entries(scope), completed, self._run, self._settle)
 
-    def carry_out(self, removals: Sequence[Removal], stack: str, operation: str, undoes: str = "") -> tuple[int, str]:
-        """Carry out and record `removals`. Return the exit code and a summary such as `2 removed`. Raises AuthorError.
+    @contextmanager
+    def as_run(self, stack: str, operation: str, removals: Sequence[Removal], undoes: str = "") -> Generator[None]:
+        """Record the block, which carries out `removals`, as a run. Raises LedgerError.
 
-        If any removal on a machine failed its probe, all removals on that machine are skipped. The resource that could
-        not be removed may still need the others. `undoes` names the run that `undo` reverts. If some of that
-        is left to do, the ledger notes it.
+        `undoes` names the run that `undo` reverts. While some of that is left to do, the ledger notes it.
         """
-        failing = {removal.machine for removal in removals if removal.disposition is Disposition.FAIL}
-        by_machine = _by_machine(removal for removal in removals if removal.machine not in failing)
-        name = "" if operation == "prune" else self.project.run_id  # a prune is part of an apply, which has that id
-        run = new_run(stack, operation, name, **origin_of_run(self.project.settings, self.project.request))
-        self._code = max(self._code, FAILED if failing else 0)
-        for removal in removals:
-            if removal.disposition is Disposition.FAIL:
-                self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it cannot be reverted")
-        for group in by_machine.values():
-            if not any(removal.changes for removal in group):  # this machine needs no call
-                self.record(group)
+        project = self.project
+        self._run = "" if undoes else project.run_id
+        name = "" if operation == "prune" else project.run_id  # a prune is part of an apply, which has that id
+        link = {"partly_undoes": undoes} if undoes else {"records_as": self._run}
+        run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
+        self.ledger.write(Transaction(put=[run]))
         try:
             with self._history.destroying(removals, self._completed) if operation == "destroy" else nullcontext():
-                self.call_machines(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
+                yield
         except KeyboardInterrupt:
             self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")
             self.print_line("To finish it, repeat the command. A saved plan must be made again.")
             raise
-        changed = self._counts[Disposition.REMOVE] + self._counts[Disposition.RESTORE]
+        changed = self._counts["removed"] + self._counts["restored"]
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
-        is_limited = self.project.options.limit or self.unknown_hosts
-        if undoes and (self._code or is_limited or any(removal.sealed for removal in removals)):
-            body["partly_undoes"] = undoes
-        self.ledger.write(Transaction(put=[replace(run, body=body)]))
-        counts = ", ".join(
-            f"{self._counts[disposition]} {verb}" for disposition, verb in _VERBS.items() if self._counts[disposition]
-        )
-        return self._code, counts or "nothing"
+        is_limited = project.options.limit or self.unknown_hosts
+        is_unfinished = any(each.sealed or (each.returns and each.disposition is Disposition.KEEP) for each in removals)
+        if not (self.code or is_limited or is_unfinished):
+            body.pop("partly_undoes", None)
+        self.ledger.write(Transaction(put=[replace(self.ledger.document(RUN, run.name), body=body)]))
+
+    def carry_out(self, removals: Sequence[Removal]) -> None:
+        """Carry out and record `removals`, within `as_run`. Raises AuthorError.
+
+        If any removal on a machine failed its probe, all removals on that machine are skipped. The resource that could
+        not be removed may still need the others.
+        """
+        for removal in removals:
+            if removal.disposition is Disposition.FAIL:
+                self.code = max(self.code, FAILED)
+                self._stopped.add(removal.machine)
+                self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it cannot be reverted")
+        by_machine = _by_machine(removal for removal in removals if removal.machine not in self._stopped)
+        for group in by_machine.values():
+            if not any(removal.changes for removal in group):  # this machine needs no call
+                self.record(group)
+        self.call_machines(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
+
+    @property
+    def totals(self) -> str:
+        """What has been done, such as `2 removed`."""
+        verbs = (*_VERBS.values(), _LEFT)
+        return ", ".join(f"{self._counts[verb]} {verb}" for verb in verbs if self._counts[verb]) or "nothing"
 
     def _record_outcomes(
         self,
@@ -246,18 +279,35 @@ class Remover:
         """Record a machine's completed removals in the ledger, and report the first incomplete one."""
         machine = requested[0].machine
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
-        completed = {key for key, outcome in outcomes.items() if outcome.status in (Status.DONE, Status.GONE)}
-        first_incomplete = next((removal for removal in requested if removal.key not in completed), None)
+        completed = {key for key, outcome in outcomes.items() if outcome.is_complete}
+        # A resource that does not come back stops no others.
+        missing = {each.key: each for each in requested[: len(answers)] if each.returns and each.key not in completed}
+        first_incomplete = next(
+            (each for each in requested if each.key not in completed and each.key not in missing), None
+        )
         done = [removal for removal in requested if removal.key in completed]
         # Removals that change only the ledger are recorded only if the machine has completed all the others.
-        self.record(by_machine[machine] if first_incomplete is None else done, outcomes)
+        all_but_missing = (removal for removal in by_machine[machine] if removal.key not in missing)
+        self.record(all_but_missing if first_incomplete is None else done, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         self._history.add_changes(changed)
         for outcome in answers:
-            self._code = max(self._code, FAILED if outcome.halts else 0)
+            self.code = max(self.code, FAILED if outcome.halts else 0)
             for complaint in outcome.complaints:
                 self.print_line(f"On {machine}, {complaint}")
+        for removal in missing.values():
+            reason = shown_reason(replace(removal, disposition=Disposition.FAIL), outcomes[removal.key].reason)
+            self.code = max(self.code, FAILED)
+            self.print_line(f"Not brought back on {machine}: {describe(removal.entry)}: {reason}")
+            self._history.add_failure(removal, reason)
+        for removal in done:
+            if removal.returns and (reason := outcomes[removal.key].reason) and not removal.reason:
+                self.code = max(self.code, FAILED)
+                self.print_line(
+                    f"Only partly back on {machine}: {describe(removal.entry)}: {shown_reason(removal, reason)}"
+                )
         if first_incomplete is not None:
+            self._stopped.add(machine)
             outcome = outcomes.get(first_incomplete.key, RemovalAnswer(Status.FAILED, "it was not reached"))
             self._report_stop(first_incomplete, outcome)
 
@@ -269,13 +319,13 @@ class Remover:
         else:
             code, problem = FAILED, "failed"
             reason = shown_reason(replace(removal, disposition=Disposition.FAIL), outcome.reason)
-        self._code = max(self._code, code)
+        self.code = max(self.code, code)
         self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {reason}")
         self._history.add_failure(removal, reason or problem)
 
     def report_deviation(self, removal: Removal, text: str) -> None:
         """Report that `removal` deviates from the plan, and set the exit code accordingly."""
-        self._code = StaleError.exit_code
+        self.code = StaleError.exit_code
         self.print_line(text)
         self._history.add_failure(removal, "it no longer matches the plan")
 

@@ -22,7 +22,7 @@ from pyplay.planning.remove.unfinished import unsettled
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document
-from pyplay.planning.render.removals_text import totals_text, write_removals
+from pyplay.planning.render.removals_text import cause_lines, totals_text, write_removals
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.secret_files import HOW_TO_REVEAL
@@ -31,8 +31,9 @@ from pyplay.run.opening import open_quietly
 from pyplay.run.remembering import Remembering
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Sequence
+    from collections.abc import Callable, Generator, Iterable, Sequence
 
+    from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -51,7 +52,7 @@ def open_command(
         check_can_ask(request.playbooks, "add --auto-approve, or use --check to preview the changes")
     project, console = open_quietly(request, caller)
     with Remembering() as history, console.logging_errors(), closing(open_ledger(project)) as ledger:
-        history.watch(project, console, command, (command, *request.playbooks, *arguments))
+        history.watch(project, console, command, (command, *arguments, *request.playbooks))
         project.check_limit()
         yield project, console, ledger, history
 
@@ -74,16 +75,21 @@ def report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
 
 @contextmanager
 def lock_scopes(
-    remover: Remover, scopes: Iterable[str], stack: str, operation: str, *, takes: bool
+    remover: Remover,
+    scopes: Iterable[str],
+    claims_in: Callable[[str], Iterable[Claim]],
+    stack: str,
+    operation: str,
+    *,
+    takes: bool,
 ) -> Generator[list[str]]:
     """Yield the scopes that this command affects. With `takes`, they are locked.
 
-    A scope in `scopes` is affected if `stack` has a claim there for one of the selected hosts.
+    A scope in `scopes` is affected if one of the `claims_in` it is that of `stack`, for one of the selected hosts.
     """
 
     def is_covered(scope: str) -> bool:
-        claims = (claim for entry in remover.ledger.entries(scope).values() for claim in entry.claims)
-        return any(claim.stack == stack and remover.covers(claim) for claim in claims)
+        return any(claim.stack == stack and remover.covers(claim) for claim in claims_in(scope))
 
     covered = sorted(filter(is_covered, scopes))
     with locks_of(remover.project, remover.ledger, f"{operation} {stack}") as locks:
@@ -92,16 +98,15 @@ def lock_scopes(
         yield covered
 
 
-def confirm(
-    remover: Remover, removals: Sequence[Removal], operation: str, notes: Sequence[str] = (), *, ask: bool
-) -> int | None:
-    """Show `removals`. Return None if they are to be carried out, and otherwise the exit code."""
-    project, console = remover.project, remover.console
-    orphans = Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes))
+def confirm(remover: Remover, orphans: Orphans, operation: str, *, ask: bool) -> int | None:
+    """Show `orphans`. Return None if their removals are to be carried out, and otherwise the exit code."""
+    project, console, removals = remover.project, remover.console, orphans.removals
     document = orphans_document(orphans, partial(mask_value, mask=project.secrets.mask), partial(diff_text, safe=str))
     write_removals(console.output, document)
     if project.secret_files.has_hidden:
         console.output.line(HOW_TO_REVEAL)
+    for line in cause_lines(console.output, document):
+        console.output.line(line)
     console.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
     if left_changed := _left_changed(removals, operation):
         console.output.line(
@@ -114,12 +119,11 @@ def confirm(
     return _DECLINED if ask and not is_approved(console) else None
 
 
-def carry_out(remover: Remover, removals: Sequence[Removal], stack: str, operation: str, undoes: str = "") -> int:
-    """Carry out `removals`, print the totals, and return the exit code."""
-    code, counts = remover.carry_out(removals, stack, operation, undoes)
-    remover.print_line(f"Done: {counts}.")
+def conclude(remover: Remover, removals: Sequence[Removal], operation: str) -> int:
+    """Print the totals of `removals`, which have been carried out, and return the exit code."""
+    remover.print_line(f"Done: {remover.totals}.")
     is_incomplete = _left_changed(removals, operation) or _has_undecryptable(removals)
-    return code or (FAILED if is_incomplete else 0)
+    return remover.code or (FAILED if is_incomplete else 0)
 
 
 def _has_undecryptable(removals: Sequence[Removal]) -> bool:
@@ -130,11 +134,11 @@ def _has_undecryptable(removals: Sequence[Removal]) -> bool:
 def _left_changed(removals: Sequence[Removal], operation: str) -> int:
     """Return how many resources an undo does not bring back, or only in part, to what they were before the run.
 
-    A kept resource that no task named, such as a package's dependency, does not count.
+    A kept resource that no task named, such as a package's dependency, counts only if it is missing.
     """
     if operation != "undo":
         return 0
-    named = (removal for removal in removals if not (removal.claims and removal.is_implied))
+    named = (removal for removal in removals if removal.returns or not (removal.claims and removal.is_implied))
     kept = (removal for removal in named if removal.disposition is Disposition.KEEP and not removal.gone)
     partly_restored = (removal for removal in removals if removal.disposition is Disposition.RESTORE and removal.reason)
     return len([*kept, *partly_restored])

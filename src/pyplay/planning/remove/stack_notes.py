@@ -64,6 +64,6 @@ def _without_playbook(project: Project, ledger: Ledger, stack: str) -> Iterator[
             name != stack
             and not all(path.exists() for path in paths)
             and not is_other_project(settings, request, run.get("project", ""), run.get("directory"))
-            and any(matching_entries(ledger, (), name))
+            and any(entry.claims for entry in matching_entries(ledger, (), name))
         ):
             yield name

@@ -16,17 +16,25 @@ from collections import defaultdict
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import Claim, LedgerEntry, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.planning.model.removals import NO_NEIGHBOURS, Disposition, Neighbours, Removal
-from pyplay.planning.remove.dispositions import Rules, describe, hand_over, other_claims, own_disposition
+from pyplay.planning.remove.dispositions import (
+    Rules,
+    describe,
+    forced,
+    hand_over,
+    left_in_place,
+    other_claims,
+    own_disposition,
+)
 from pyplay.planning.remove.order import in_order, needs_of, users_of
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping
 
     from pyplay.ledger.resources.model import Resource, ResourceId
 
@@ -57,11 +65,12 @@ def decide(
     rules: Rules,
     *,
     with_data: bool,
+    force: Collection[Key] = (),
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
     `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
-    removed, too.
+    removed, too. Those in `force` are removed even if pyplay has not made them.
     """
     by_id = {entry.key.id: entry for entry in entries}
     ending = {name: tuple(claim for claim in entry.claims if ends(entry, claim)) for name, entry in by_id.items()}
@@ -73,6 +82,7 @@ def decide(
         for name, entry in by_id.items()
         if ending[name] and name not in scope.holders
     }
+    orphans |= {name: forced(removal) for name, removal in orphans.items() if removal.key in force}
     releases = scope.releases()
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [removal for removal in orphans.values() if removal.sealed]
@@ -83,7 +93,7 @@ def decide(
 
 
 def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
-    """Return `removals`, adjusted for the resources that are forgotten (dropped from the ledger but left on the host).
+    """Return `removals`, adjusted for the resources that are forgotten, and so stay on the host.
 
     The dependencies of a resource with `destroy: false` are forgotten, too. So are the implied resources that came with
     any forgotten resource.
@@ -103,9 +113,8 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
         sources = [result.get(source) for claim in removal.claims for source in claim.along]
         sources_stay = all(source is not None and source.disposition is Disposition.FORGET for source in sources)
         if removal.changes and only_came_along and sources_stay:
-            result[name] = replace(
-                removal, disposition=Disposition.FORGET, reason="the resource that it came with is kept"
-            )
+            left = left_in_place(removal, "the resource that it came with is kept")
+            result[name] = replace(left, remains=any(source and source.remains for source in sources))
     return list(result.values())
 
 
@@ -239,8 +248,7 @@ class _ScopeDecider:
         if file in self._wanted.whole:
             return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
         if self._relied_on.get(file, "") > removal.entry.run:
-            reason = "a newer task edits this file, and may rely on these lines"
-            return replace(removal, disposition=Disposition.FORGET, reason=reason)
+            return left_in_place(removal, "a newer task edits this file, and may rely on these lines")
         return replace(removal, neighbours=self._parts.get(file, NO_NEIGHBOURS))
 
     def _relies_on_runs_before(self, part: ResourceId) -> str:

@@ -8,18 +8,23 @@ A *stack* is one playbook's share of the ledger, and a *scope* is the machine or
 
 from __future__ import annotations
 
+import os
+from contextlib import closing
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.errors import OptionsError
 from pyplay.ledger.documents import MOVES, RUN
+from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import Move, apply_moves, move_change
-from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.notifying import naming_handlers
+from pyplay.planning.remove.notifying import RemovalHandlers, with_undone_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.reverting import (
-    carry_out,
+    conclude,
     confirm,
     end_command,
     lock_scopes,
@@ -29,44 +34,69 @@ from pyplay.planning.remove.reverting import (
 from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_own_run, find_run
 from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
+from pyplay.run.opening import open_quietly
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.ledger.model import Document
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.request import Caller, RunRequest
 
 
-def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
+def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, run_handlers: bool = False) -> int:
     """Undo the changes of the run `name`, and return the exit code. Raises AuthorError."""
+    if run_handlers and not request.playbooks:
+        request = replace(request, playbooks=_playbooks_of(name, request, caller))
     with open_command(request, caller, "undo", name, auto_approve=auto_approve) as (project, console, ledger, history):
-        run = find_run(ledger, name)
-        # What has been renamed in the ledger since that run is undone under its new name.
-        moves = [Move(*move) for later in ledger.documents(MOVES) if later.name > run.name for move in later.body]
-        stack = apply_moves(run.body["stack"], "stack", moves)
+        run, stack, moves = _find(ledger, name)
         if name == "last":
             check_own_run(project, ledger, run, stack)
+        playbooks = list(project.load_plays()) if run_handlers else []
         settle_applies(project, ledger, stack, waits=not request.check)
         run = ledger.document(RUN, run.name)  # it may have ended meanwhile
         check_can_be_undone(ledger, run, is_last=name == "last")
-        changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
+        changes = RunUndo(ledger, run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         remover = Remover(project, console, ledger, changes.entry_after_undo)
-        with lock_scopes(remover, changes.scopes, stack, "undo", takes=not request.check) as covered:
+        with lock_scopes(remover, changes.scopes, changes.claims_in, stack, "undo", takes=not request.check) as covered:
             removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
-            who = run.body["who"]
-            remover.print_line(f"Run {run.name} of {stack}, by {who}. Commands and handlers cannot be undone.")
+            remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}. Commands cannot be undone.")
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
-            probed = with_actions(naming_handlers(map(_kept_instead_of_forgotten, probed)), undoing=True)
-            code = confirm(remover, probed, "undo", ask=not auto_approve)
-            is_approved = code is None
+            probed = with_actions(with_undone_handlers(map(changes.as_shown, probed)), undoing=True)
+            orphans = Orphans(removals=tuple(probed), prunes=True, notes=remover.notes(), defers_handlers=not playbooks)
+            code = confirm(remover, orphans, "undo", ask=not auto_approve)
+            is_approved, handlers_code = code is None, 0
             if code is None:
-                code = carry_out(remover, probed, stack, "undo", run.name)
+                with remover.as_run(stack, "undo", probed, run.name):
+                    handlers_code = RemovalHandlers(remover, stack, playbooks).around(probed)
+                code = conclude(remover, probed, "undo")
             unsettled_code = report_unsettled(remover, stack, run.name)
             code = code or unsettled_code
-            if is_approved and code == 0 and all(map(remover.covers, changes.claims())):
+            claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
+            if is_approved and code == 0 and all(map(remover.covers, claims)):
                 record_undone(ledger, stack, run.name)
-            return end_command(history, code)
+            return end_command(history, code or handlers_code)
+
+
+def _find(ledger: Ledger, name: str) -> tuple[Document, str, list[Move]]:
+    """Return the run `name`, its stack, and what has been renamed since. It is undone under the new names."""
+    run = find_run(ledger, name)
+    moves = [Move(*move) for later in ledger.documents(MOVES) if later.name > run.name for move in later.body]
+    return run, apply_moves(run.body["stack"], "stack", moves), moves
+
+
+def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:
+    """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
+    project, _ = open_quietly(request, caller)
+    with closing(open_ledger(project)) as ledger:
+        _, stack, _ = _find(ledger, name)
+    paths = [root_of(project.settings, request) / part for part in stack.split("+")]
+    if not all(path.is_file() for path in paths):
+        hint = f"name it: pyplay undo {name} PLAYBOOK --run-handlers"
+        raise OptionsError.of("missing-file", f"the playbook of the stack {stack} is not known", help=hint)
+    return list(map(os.path.relpath, paths))
 
 
 def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *, with_data: bool) -> list[Removal]:
@@ -82,11 +112,3 @@ def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *,
         errors += check_removals(removed, entries, "undo")
     refuse(errors)
     return removals
-
-
-def _kept_instead_of_forgotten(removal: Removal) -> Removal:
-    """Keep a resource in the ledger if an undo leaves it on its host, since the playbook still manages it."""
-    stays_on_host = removal.former or not removal.gone
-    if removal.disposition is Disposition.FORGET and stays_on_host:
-        return replace(removal, disposition=Disposition.KEEP)
-    return removal

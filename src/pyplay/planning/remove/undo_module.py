@@ -15,9 +15,10 @@ from typing import TYPE_CHECKING, Any
 
 import pyplay
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
-from pyplay.planning.model.removals import Disposition, Neighbours, Removal, RemovalAnswer, Status
+from pyplay.ledger.resources.entries import resources_of
+from pyplay.planning.model.removals import Disposition, Neighbours, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.record.protocol import readers_of
-from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
+from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, with_loss
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.undo_data import applied_and_former
 from pyplay.source.shapes import JsonObject, is_list, is_map
@@ -25,6 +26,7 @@ from pyplay.source.shapes import JsonObject, is_list, is_map
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.ledger.resources.model import Resource
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
@@ -45,12 +47,16 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
     entry = removal.entry
     applied, former = applied_and_former(removal, undo_data)
     is_home = removal.rule.data and any(need.kind == "user" for need in entry.needs)
+    # The host cannot find the part of a third-party module in its file, so it only reverts the saved edits.
+    kind, identity = ("part", f"{entry.key.id.file}#edit:") if "file" in undo_data else entry.key.id
     return {
-        "kind": entry.key.kind,
-        "id": entry.key.identity,
+        "kind": kind,
+        "id": identity,
         "module": bare_name(removal.claim.module),
         "implied": removal.is_implied,  # no task has named it, as with a package's dependency
-        "with_data": removal.with_data and (is_home or entry.key.kind == "package"),
+        "with_data": removal.with_data and (is_home or removal.force or kind == "package"),
+        "force": removal.force,
+        "returns": removal.returns,
         "inventory": removal.contents,  # what a directory held when the user saw the removal; it stays if it has more
         "applied": applied,
         "former": former,
@@ -97,7 +103,23 @@ def outcome_of(answer: object) -> RemovalAnswer:
         edited if len(edited) == 3 else (),  # the path, and its digests before and after
         diff=diff if is_map(diff := answer.get("diff")) else None,
         contents=contents,
+        loss=str(answer.get("loss") or "")[:MAX_REASON_LENGTH],
+        obstacle=Obstacle(answer["obstacle"]) if answer.get("obstacle") in list(Obstacle) else None,
+        units=_texts(answer.get("units")),
     )
+
+
+def change_in(answer: JsonObject, removal: Removal) -> Resource:
+    """Return the change that a host has saved for `removal`. Raises BadEntryError.
+
+    A host reports no attributes for what it does not restore by itself, such as a checkout.
+    """
+    before, after = answer.get("before", removal.entry.attributes), answer.get("after", removal.former)
+    change = "remove" if after is None else "update"
+    kind, identity = removal.key.id
+    entry = {"kind": kind, "id": identity, "change": change, "before": before, "after": after}
+    [resource] = resources_of([{**entry, "kept": answer.get("kept")}])
+    return with_loss(resource, outcome_of(answer).loss)
 
 
 def _texts(value: Any) -> tuple[str, ...]:

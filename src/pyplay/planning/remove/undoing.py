@@ -1,7 +1,8 @@
 """Choose the run that `pyplay undo` reverts, and work out the removals that undo its changes.
 
-The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed is
-restored. A resource that a later run has changed again is kept, since undoing would lose that change, too.
+The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
+removed or pruned is restored. A resource that a later run has changed again is kept, since undoing would lose that
+change, too.
 
 If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
 
@@ -12,6 +13,7 @@ The names of runs sort by time, so `entry.run > run` means that a later run has 
 from __future__ import annotations
 
 from collections import defaultdict
+from itertools import groupby
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError
@@ -19,10 +21,15 @@ from pyplay.ledger.documents import RUN
 from pyplay.ledger.location import is_other_project
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.projects import other_projects
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.record.opening import project_of
+from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, keep_needed, own_disposition
 from pyplay.planning.remove.order import in_order
+from pyplay.planning.remove.undo_data import undo_data_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -33,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 REVERTING_OPERATIONS = ("prune", "destroy", "undo")
+_ACCOUNTS = {"group": -2, "user": -1}  # the order in which they come back
 _LIST_HINT = "give the run's name; `pyplay ledger runs` lists them"
 
 
@@ -42,8 +50,9 @@ def find_run(ledger: Ledger, name: str) -> Document:
     if name == "last" and runs:  # repeating the command finishes an undo that was cut short
         name = runs[-1].body.get("partly_undoes", name)
     matching = _last_run(runs) if name == "last" else [run for run in runs if run.name.startswith(name)]
-    if len(matching) == 1:
-        return matching[0]
+    # A prune stands for its apply.
+    if len(names := {run.body.get("records_as", run.name) for run in matching}) == 1:
+        return ledger.document(RUN, names.pop())
     suggestions = matching or _with_changes(runs)
     if newest := ", ".join(run.name for run in reversed(suggestions[-5:])):
         hint = f"the most recent runs are {newest}"
@@ -64,8 +73,15 @@ def _last_run(runs: Sequence[Document]) -> Sequence[Document]:
 
 
 def _with_changes(runs: Sequence[Document]) -> list[Document]:
-    """Return the runs that are worth suggesting: they may have changed something, and did not revert anything."""
-    return [run for run in runs if run.body["operation"] not in REVERTING_OPERATIONS and run.body.get("changed", True)]
+    """Return the runs that are worth suggesting: they may have changed something, and have a record of it."""
+    changing = (run for run in runs if _has_records(run) and run.body.get("changed", True))
+    names = {run.body.get("records_as", run.name) for run in changing}
+    return [run for run in runs if run.name in names]
+
+
+def _has_records(run: Document) -> bool:
+    """Whether the changes of `run` were recorded. Those of an undo are not, nor removals before release 0.5."""
+    return run.body["operation"] not in REVERTING_OPERATIONS or "records_as" in run.body
 
 
 def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -> None:
@@ -84,13 +100,16 @@ def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -
 def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None:
     """Raise OptionsError if `run` cannot be undone. If it `is_last`, it must also have changed something."""
     operation = run.body["operation"]
-    if operation in REVERTING_OPERATIONS:
+    if not _has_records(run):
         message = f"the {operation} of run {run.name} cannot be undone"
         hint = "apply a playbook that declares those resources"
+    elif run.body.get("trimmed"):
+        message = f"run {run.name} cannot be undone: its records have been trimmed"
+        hint = "apply the previous version of the playbook; `undo_runs` sets how many runs keep theirs"
     elif run.body.get("replaced"):
         message = f"run {run.name} cannot be undone: the resources that it replaced are gone"
         hint = "apply the previous version of the playbook"
-    elif is_last and not run.body.get("changed", True) and not any(ledger.changes(run.name)):
+    elif is_last and not run.body.get("changed", True) and not _changes_among(ledger.changes(run.name)):
         message = f"the last run, {run.name}, changed no resource; commands and handlers cannot be undone"
         hint = ""
     else:
@@ -108,22 +127,22 @@ class RunUndo:
     The attribute `scopes` holds the changes by scope, and then by resource.
     """
 
-    def __init__(self, run: str, changes: Iterable[ChangeRecord]) -> None:
-        self._run = run
+    def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord]) -> None:
+        self._ledger, self._run = ledger, run
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
         for record in changes:
             self.scopes[record.entry.key.scope][record.entry.key].append(record)
 
-    def claims(self) -> list[Claim]:
-        """Return the claims of the tasks that have made the changes."""
-        return [_claim_of(change) for scope in self.scopes.values() for changes in scope.values() for change in changes]
+    def claims_in(self, scope: str) -> list[Claim]:
+        """Return the claims of the tasks that have made the changes, or whose resources were removed."""
+        return [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the removals of a scope, in order. Changes that were already undone are skipped."""
         removals = {
-            key: self._removal(entries[key], records, rules, with_data=with_data)
+            key: self._removal(entries.get(key), records, rules, with_data=with_data)
             for key, records in self.scopes[scope].items()
-            if key in entries and entries[key].run >= self._run  # an undo sets the entry back to an earlier run
+            if self._is_due(entries.get(key), records)
         }
         # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
         # placeholder, the alias, does not differ. Such a resource is listed as kept.
@@ -134,7 +153,28 @@ class RunUndo:
                 removals[entry.key] = own_disposition(entry, entry.claims, rules, with_data=with_data)
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
-        return in_order(list(removals.values()))
+        # What went last comes back first. Accounts lead, since whatever is restored may belong to them.
+        pruned = [key for key, records in self.scopes[scope].items() if key in removals and records[0].is_removal]
+        ordered = [removals.pop(key) for key in reversed(pruned)]
+        ordered += in_order(list(removals.values()))
+        ordered.sort(key=lambda removal: _ACCOUNTS.get(removal.key.kind, 0) if removal.returns else 0)
+        # A package brings its dependencies, which then do not count as installed explicitly.
+        spans = groupby(ordered, lambda removal: removal.returns and removal.key.kind == "package")
+        return [
+            each for are_packages, span in spans for each in sorted(span, key=lambda r: are_packages and r.is_implied)
+        ]
+
+    def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
+        """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
+        last, previous = records[-1], records[0].previous
+        if not last.is_removal:
+            return current is not None and current.run >= self._run
+        if current is None or not current.claims:
+            return True
+        if not _changes_among(records):
+            return False
+        is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
+        return not (is_confirmed and previous and _version_of(current) == _version_of(previous))
 
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
@@ -143,9 +183,19 @@ class RunUndo:
         is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
-    def _removal(self, current: LedgerEntry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
+    def _removal(
+        self, current: LedgerEntry | None, records: list[ChangeRecord], rules: Rules, *, with_data: bool
+    ) -> Removal:
         """Return the removal that restores one resource to its state before the first change in `records`."""
-        first, last = records[0], records[-1]
+        if records[-1].is_removal and (current is None or current.run <= self._run):
+            # A removal rests on what the host has shown at that time, and on no earlier undo data.
+            current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
+        current = current or records[-1].entry
+        if not (changes := _changes_among(records)):
+            return Removal(
+                entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
+            )
+        first, last = changes[0], changes[-1]
         was_created = first.before is None
         # Decide as if this run were the only one that had ever touched the resource.
         ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
@@ -154,7 +204,10 @@ class RunUndo:
             entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, may_roll_back=True
         )
         undo_data_digests = tuple(record.kept for record in records if record.kept)
-        removal = replace(removal, kept=undo_data_digests)
+        returns = not was_created and (last.is_removal or entry.attributes is None)
+        removal = replace(removal, kept=undo_data_digests, returns=returns, remains=False)
+        if not removal.sealed:
+            removal = self._with_saved_data(removal, was_pruned=last.is_removal)
         if current.ownership is Ownership.OWNED and removal.reason == MAY_HAVE_EXISTED:
             # That reason would be untrue, since an earlier run has created the resource.
             removal = replace(removal, reason=f"cannot be undone: {removal.claim.module} has no way to revert a change")
@@ -167,6 +220,38 @@ class RunUndo:
             return replace(removal, disposition=Disposition.KEEP, reason=reason)
         if was_created and entry.attributes is None:  # the run has removed it again
             return replace(removal, disposition=Disposition.RELEASE, gone=True)
+        return removal
+
+    def _with_saved_data(self, removal: Removal, *, was_pruned: bool) -> Removal:
+        """Return `removal` with the ways to revert it that only an undo takes, since it has the data of one run."""
+        rule, kind, former = removal.rule, removal.key.kind, removal.entry.original
+        undo_data = undo_data_of(self._ledger, removal)
+        if kind == "user" and not isinstance(rule.restore, bool):
+            removal = replace(removal, rule=replace(rule, restore=(*rule.restore, "password")))
+        if "file" in undo_data and not removal.is_spared:  # the edits of a third-party module
+            removal = replace(removal, rule=UndoRule(remove=True, restore=True))
+        elif not removal.returns:
+            return removal
+        elif removal.entry.attributes is None and rule.restore is not True and not rule.roll_back:
+            lost = lost_as_a_whole(removal, self._ledger.arguments(removal.claim.arguments) or {})
+            has_attributes = rule.restore and kind_of(kind).returns_with is not None
+            if not (lost or was_pruned or has_attributes):
+                lost = f"{removal.claim.module} has no way to bring it back"
+            if lost:
+                return replace(removal, disposition=Disposition.KEEP, reason=f"cannot be undone: {lost}")
+        disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
+        return replace(removal, disposition=disposition, former=former, reason="")
+
+    def as_shown(self, removal: Removal) -> Removal:
+        """Return a probed `removal` as it is shown and carried out."""
+        removal = replace(removal, loss="", remains=False)  # no undo can be undone
+        if removal.returns and removal.gone:
+            return replace(removal, disposition=Disposition.RELEASE)
+        if removal.returns and (loss := undo_data_of(self._ledger, removal).get("loss")):
+            removal = replace(removal, reason=f"cannot be undone: {loss}")
+        stays_on_host = removal.former or not removal.gone
+        if removal.disposition is Disposition.FORGET and stays_on_host:  # the playbook still manages it
+            return replace(removal, disposition=Disposition.KEEP)
         return removal
 
     def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
@@ -183,7 +268,18 @@ class RunUndo:
             other_claimants = {other.claimant for other in others}
             restored = (old for old in previous.claims if old.claimant not in other_claimants)
             claims = (*others, *restored) or entry.claims  # 0.3.0 did not record the claim of a task that was renamed
-        return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=entry.secret)
+        claims = () if previous.ended else claims
+        secret = entry.secret or previous.secret
+        return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+
+
+def _changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:
+    """Return the `records` that are about a host, without those that only confirm a removal."""
+    return [record for record in records if record.change is not Change.NONE]
+
+
+def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
+    return entry.run, entry.ownership, entry.attributes is None
 
 
 def _claim_of(change: ChangeRecord) -> Claim:

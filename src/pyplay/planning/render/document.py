@@ -14,6 +14,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.contents import COUNTS
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.planning.model.values import Pending
@@ -206,6 +207,8 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
     loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
     if resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
+    elif has_ledger and (reason := _why_irreversible(resource)):
+        entry["irreversible"] = reason
     if hide is None:
         return entry
     attributes = _changing_attributes(resource, hide) if resource.changes else []
@@ -230,10 +233,20 @@ def _changing_attributes(resource: Resource, hide: Callable[[Any], Any]) -> list
     ]
 
 
+def _why_irreversible(resource: Resource) -> str:
+    """Return what `pyplay undo` could not bring back after a task has changed `resource`, or ""."""
+    kind = kind_of(resource.id.kind)
+    if resource.kept.get("unavailable"):
+        return "no repository has the installed version"
+    can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
+    is_in_file = any(each == resource.id.file for each in resource.writes)
+    return "pyplay keeps no copy of it" if resource.change is Change.REMOVE and not (can_return or is_in_file) else ""
+
+
 def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
     """Describe what goes when `path` is removed or overwritten. `pyplay undo` restores a link, and saved content."""
     kind = (path.before or {}).get("type")
-    is_saved = kind == "link" or (kind == "file" and bool(path.kept.get("content")))
+    is_saved = kind == "link" or bool(path.kept.get("content" if kind == "file" else "directory"))
     contents = path.contents or {}  # of a directory
     counts = {name: contents[name] for name in (*COUNTS, "complete") if name in contents}
     return {"type": kind, "undoable": has_ledger and is_saved, "contents": counts or None}

@@ -11,6 +11,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.planning.render import drift_text, plan_text
+from pyplay.planning.render.removals_text import cause_lines
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 MAX_BYTES = 60_000
 """The size of the output. GitHub accepts 65,536 characters in a comment, and a CI job may add a few lines."""
 
-_MAX_BLOCKS = 50
+_MAX_BLOCKS, _MAX_CAUSES = 50, 12
 _MAX_TITLE, _MAX_LINE = 200, 500
 _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted lines
 _DETAIL = " " * 8  # the indentation of the lines below an entry
@@ -30,7 +31,8 @@ _DETAIL = " " * 8  # the indentation of the lines below an entry
 
 def write_plan(document: JsonObject, output: Output) -> None:
     """Write the document of a plan."""
-    _write(output, lambda plain: plan_text.PlanText(plain).write(document), "`pyplay show` or `pyplay plan`")
+    leading = len(cause_lines(output, document["orphans"]))
+    _write(output, lambda plain: plan_text.PlanText(plain).write(document), "`pyplay show` or `pyplay plan`", leading)
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
@@ -38,18 +40,24 @@ def write_drift(document: JsonObject, output: Output) -> None:
     _write(output, lambda plain: drift_text.write_drift(document, plain), "`pyplay drift`")
 
 
-def _write(output: Output, write_as_text: Callable[[Output], None], command: str) -> None:
-    """Capture what `write_as_text` writes, and write it as Markdown. `command` shows what does not fit."""
+def _write(output: Output, write_as_text: Callable[[Output], None], command: str, leading: int = 0) -> None:
+    """Capture what `write_as_text` writes, and write it as Markdown. `command` shows what does not fit.
+
+    So many `leading` lines before the last one belong to the summary, and are not folded.
+    """
     parts: list[str] = []
     write_as_text(replace(output, out=parts.append, colour=False))
     *lines, summary = "".join(parts).rstrip("\n").split("\n")
-    blocks = _blocks(lines)
+    causes = [_clipped(line, _MAX_LINE) for line in lines[len(lines) - leading :][:_MAX_CAUSES]]
+    blocks = _blocks(lines[: len(lines) - leading])
     omitted, blocks = blocks[_MAX_BLOCKS:], blocks[:_MAX_BLOCKS]
     titles = [f"<code>{html.escape(_clipped(title, _MAX_TITLE))}</code>" if title else "Notes" for title, _ in blocks]
-    room = MAX_BYTES - _size([summary, *titles]) - _BLOCK_OVERHEAD * (len(blocks) + 2)
+    room = MAX_BYTES - _size([summary, *causes, *titles]) - _BLOCK_OVERHEAD * (len(blocks) + 2)
     bodies = [body for _, body in blocks]
     shown_bodies = _fitted(bodies, room)
     sections = [f"**{summary}**"]
+    if causes:
+        sections.append("\n".join((f"{_fence(causes)}diff", *causes, _fence(causes))))
     if omitted or shown_bodies != bodies:
         missing = f"{plan_text.pluralize(len(omitted), 'more section')} and some lines" if omitted else "Some lines"
         sections.append(f"{missing} are left out to fit a comment. For all of them, run {command}.")

@@ -18,7 +18,14 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.render.folding import folded
 from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources, shown_totals
-from pyplay.planning.render.removals_text import diff_lines, host_names, removal_lines, totals_text, write_removals
+from pyplay.planning.render.removals_text import (
+    cause_lines,
+    diff_lines,
+    host_names,
+    removal_lines,
+    totals_text,
+    write_removals,
+)
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
@@ -81,7 +88,7 @@ class PlanText:
             self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
         if document.get("hides_old_text"):
             self._output.line(HOW_TO_REVEAL)
-        for line in (*_advice_lines(document), summary(document)):
+        for line in (*_advice_lines(document), *cause_lines(self._output, document["orphans"]), summary(document)):
             self._output.line(line)
 
     def _blocks(self, groups: Sequence[JsonObject]) -> Iterable[tuple[Sequence[str], list[str]]]:
@@ -212,6 +219,8 @@ def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[str]:
     if loss := resource.get("loss"):
         is_overwritten = resource["change"] != "remove"
         yield _detail_line("its content cannot be saved; cannot be undone" if is_overwritten else _format_loss(loss))
+    if reason := resource.get("irreversible"):
+        yield _detail_line(f"cannot be undone: {reason}")
     for attribute in resource["attributes"]:
         if attribute["name"] != "content" or not step["diff"]:
             yield _detail_line(_format_attribute(attribute))

@@ -10,6 +10,7 @@ record of the task that managed the resource.
 from __future__ import annotations
 
 import json
+import shlex
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
@@ -17,7 +18,7 @@ from pyplay.ledger.model import Unreadable
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterable
 
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
@@ -37,17 +38,26 @@ def orphans_document(
     """
     shown = [removal for removal in orphans.removals if _is_shown(removal)]
     by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
+    removals_by_scope: defaultdict[str, list[Removal]] = defaultdict(list)
     for removal in shown:
         entry = removal_document(removal, hide)
+        if orphans.defers_handlers and "handlers" in entry:
+            entry["handlers_pending"] = entry.pop("handlers")
         if removal.diff and diff_text:
             # The lines around a part of a file may be another task's secret.
             context = {} if removal.key.kind == "path" else {"context": 0}
             entry["diff"] = diff_text(hide(dict(removal.diff)), **context)
         by_scope[removal.key.scope].append(entry)
+        removals_by_scope[removal.key.scope].append(removal)
     groups: dict[str, dict[str, Any]] = {}
+    scopes: defaultdict[str, list[str]] = defaultdict(list)  # of each group, unmasked
     for scope, entries in by_scope.items():
-        group = groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})
+        group = groups.setdefault(text := json.dumps(entries), {"hosts": [], "removals": entries})
         group["hosts"].append(hide(scope))
+        scopes[text].append(scope)
+    for text, group in groups.items() if orphans.prunes and orphans.forget_command else ():
+        for entry, removal in zip(group["removals"], removals_by_scope[scopes[text][0]], strict=True):
+            entry.update(hide(_commands(orphans, removal, scopes[text])))
     notes = list(orphans.notes)
     if any(removal.sealed for removal in shown):
         notes += _OTHER_KEY
@@ -58,6 +68,17 @@ def orphans_document(
         "groups": list(groups.values()),
         "notes": hide(notes),
     }
+
+
+def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict[str, str]:
+    """Return the commands that remove and forget the resource of `removal` in `scopes`, if it stays or fails."""
+    if not removal.remains and not removal.is_refused:
+        return {}
+    keys = [shlex.quote(str(removal.entry.shown._replace(scope=scope))) for scope in scopes]
+    commands = {"forget_command": " ".join((orphans.forget_command, *keys))}
+    if removal.remains and removal.removable_with is not None:
+        commands["command"] = " --only ".join((" ".join((orphans.destroy_command, *removal.removable_with)), *keys))
+    return commands
 
 
 def _is_shown(removal: Removal) -> bool:
@@ -79,7 +100,8 @@ def shown_reason(removal: Removal, reason: str) -> str:
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry, claim = removal.entry, removal.claim
-    is_restored = removal.disposition is Disposition.RESTORE
+    is_absent = removal.returns and entry.attributes is None
+    is_restored = removal.disposition is Disposition.RESTORE and not is_absent
     document: dict[str, Any] = {
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
@@ -93,6 +115,14 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
     }
     if removal.evidence:  # for a resource that stays, it may quote the name of the task
         document["evidence"] = _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)
+    if removal.cause and removal.is_work and not removal.gone:
+        document["cause"] = hide(removal.cause)
+    if removal.remains and removal.disposition is Disposition.FORGET:
+        document["remains"] = True
+    if removal.loss and removal.changes:
+        document["loss"] = hide(removal.loss)
+    if is_absent:
+        document["returns"] = True
     if removal.command:
         document["command"] = hide(removal.command)
     if notified := list(dict.fromkeys(name for _host, _play, name in removal.handlers)):

@@ -10,10 +10,10 @@ it.
 from __future__ import annotations
 
 import json
-from collections import Counter
+from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.report.shown import one_line, printable
+from pyplay.report.shown import join_names, one_line, printable
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -31,10 +31,13 @@ class _Style(NamedTuple):
     label: str
 
 
-_STYLES = {  # by disposition, which the document calls `fate`
+_STYLES = {  # by `_style_of`
     "remove": _Style("-", "diff-", "", "to remove"),
     "restore": _Style("~", "changed", ", restored", "to restore"),
-    "forget": _Style(".", "skip", ", left in place and forgotten", "to forget"),
+    "forget": _Style(".", "skip", ", forgotten", "to forget"),
+    "left": _Style(".", "warn", ", left in place", "to leave in place"),
+    "return": _Style("+", "diff+", ", brought back", "to bring back"),
+    "lost": _Style("x", "error", ", not brought back", "not to come back"),
     "keep": _Style("=", "", ", kept", "to keep"),
     "fail": _Style("x", "error", ", fails", "failed"),
 }
@@ -45,10 +48,12 @@ _UNPROBED_STYLES = _STYLES | {  # only the host knows whether a removal is safe
 _UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
 _HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
     ("handlers", "!", "changed", "runs after the removals"),
+    ("handlers_pending", ".", "warn", "runs in the next apply; --run-handlers runs it now"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
 _INDENT = " " * 8
 _MAX_NAMED_HOSTS = 6
+_MAX_CAUSES, _MAX_KINDS = 10, 4
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
@@ -77,7 +82,47 @@ def host_names(output: Output, hosts: Sequence[str]) -> str:
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     styles = _STYLES if is_probed else _UNPROBED_STYLES
-    return ", ".join(f"{count} {styles[name].label}" for name, count in document["totals"].items() if count)
+    counts: Counter[str] = Counter()
+    for group in document["groups"]:
+        for removal in group["removals"]:
+            counts[_style_of(removal)] += len(group["hosts"])
+    return ", ".join(f"{counts[name]} {style.label}" for name, style in styles.items() if counts[name])
+
+
+def _style_of(removal: JsonObject) -> str:
+    """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
+    if removal.get("returns"):
+        return {"restore": "return", "keep": "lost"}.get(removal["fate"], removal["fate"])
+    return "left" if removal.get("remains") else removal["fate"]
+
+
+def cause_lines(output: Output, document: JsonObject) -> list[str]:
+    """Return the lines that lead a summary: what goes for each cause, and what no undo can bring back."""
+    hosts: defaultdict[str, list[str]] = defaultdict(list)  # by the text about them
+    for group in document["groups"]:
+        by_cause: defaultdict[str, list[JsonObject]] = defaultdict(list)
+        for removal in group["removals"]:
+            if "cause" in removal:
+                by_cause[removal["cause"]].append(removal)
+        for cause, removals in sorted(by_cause.items(), key=lambda pair: -len(pair[1])):
+            hosts[f"{cause}: {_counted(removals)}"] += group["hosts"]
+    lines = [f"- {text} on {host_names(output, names)}" for text, names in hosts.items()]
+    if len(lines) > _MAX_CAUSES and not output.verbosity:
+        lines[_MAX_CAUSES:] = [f"- and {len(lines) - _MAX_CAUSES} more; -v lists them"]
+    removals = (removal for group in document["groups"] for removal in group["removals"])
+    if lost := list(dict.fromkeys(f"{each['kind']} {each['id']}" for each in removals if "loss" in each)):
+        lines.append(f"No undo can fully bring back {join_names(lost)}.")
+    return list(map(one_line, lines))
+
+
+def _counted(removals: Sequence[JsonObject]) -> str:
+    """Return a text such as `3 users, 1 group`, or `28 resources` if there are many kinds."""
+    counts = Counter(removal["kind"] for removal in removals)
+    if len(counts) > _MAX_KINDS:
+        counts = Counter(resource=len(removals))
+    text = ", ".join(f"{count} {kind}{'s' * (count != 1)}" for kind, count in reversed(counts.items()))
+    left = sum("remains" in removal for removal in removals)
+    return f"{text} ({left} left in place)" if left else text
 
 
 def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[str]:
@@ -86,11 +131,12 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
     implied_counts: Counter[str] = Counter()  # by task
     for removal in removals:
         yield from _action_lines(output, removal, "before_destroy")
-        if removal["implied"] and (removal["kind"], removal["fate"]) == ("path", "remove") and not output.verbosity:
+        is_plain = _style_of(removal) in ("remove", "return") and not (removal["reason"] or "loss" in removal)
+        if removal["implied"] and removal["kind"] == "path" and is_plain and not output.verbosity:
             implied_counts[removal["task"]] += 1
             if implied_counts[removal["task"]] > _MAX_IMPLIED_PATHS and not removal["after_destroy"]:
                 continue
-        yield from _entry_lines(output, removal, styles[removal["fate"]])
+        yield from _entry_lines(output, removal, styles[_style_of(removal)])
         yield from _action_lines(output, removal, "after_destroy")
     for task, count in implied_counts.items():
         if count > _MAX_IMPLIED_PATHS:
@@ -110,8 +156,12 @@ def _entry_lines(output: Output, removal: JsonObject, style: _Style) -> Iterator
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
     yield from (_INDENT + one_line(detail) for detail in details if detail)
+    if "loss" in removal and not removal["reason"].endswith("cannot be undone"):
+        yield _INDENT + output.painted(one_line(f"cannot be undone: {removal['loss']}"), "warn")
     if "command" in removal:
         yield _INDENT + one_line(f"remove it with: {removal['command']}")
+    if "forget_command" in removal:
+        yield _INDENT + one_line(f"forget it with: {removal['forget_command']}")
     yield from diff_lines(output, diff)
 
 

@@ -17,6 +17,7 @@ from pyplay.remote.module_utils.examining.approval import Approval, contradictio
 from pyplay.remote.module_utils.examining.declared import DeclaredResources
 from pyplay.remote.module_utils.examining.machine import identify
 from pyplay.remote.module_utils.module import CONTRADICTED, HALT, MACHINE, RESOURCES
+from pyplay.remote.module_utils.undo.recorder import FileRecorder
 
 _PIECE = 1 << 16
 _POLL_SECONDS = 0.1  # how often to check if the child has exited; a daemon may keep its output open
@@ -110,9 +111,12 @@ def _switch_to_check_mode(call, args):
 
 def _run_and_add_entries(run_module, terms, check):
     declared = DeclaredResources(terms)
+    recorder = FileRecorder(declared.file) if declared.file and not check else None
     output = _run(run_module)
     if output.result is not None:
         output.result[RESOURCES] = declared.entries(output.result, check)
+        if recorder:
+            recorder.add_to(output.result[RESOURCES])
     return output
 
 

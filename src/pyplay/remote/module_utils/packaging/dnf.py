@@ -79,12 +79,25 @@ def _fail(module: object, error: str, details: list) -> None:
 
 def remove(module: object, nevras: list, options: dict, check: bool) -> dict:
     """Remove packages and those that need them, without reading a repository. Return the answer of `ask`."""
+    changes = {"name": nevras, "state": "absent", "disablerepo": ["*"], "enablerepo": [], "check": check}
+    return ask(module, dict(_own_request(options), **changes))
+
+
+def available(module: object, options: dict) -> set:
+    """Return the NEVRAs that the repositories offer. Raises ModuleFailed."""
+    rows = ask(module, dict(_own_request(options), list="available", state="present", check=True))["rows"]
+    return {str(dnf5.Package(*row, "")) for row in rows}
+
+
+def _own_request(options: dict) -> dict:
+    """Return a request that no task makes. `options` are those of the task that installed the packages."""
     request = {name: [] for name in _LISTS}
     request.update(dict.fromkeys(("list", "best", "conf_file", "releasever", "disable_excludes")))
     request.update(dict.fromkeys(("autoremove", "bugfix", "security", "cacheonly", "skip_broken"), False))
     request.update(dict.fromkeys(("disable_gpg_check", "download_only", "update_cache", "update_only"), False))
     request.update(sslverify=True, validate_certs=True, install_weak_deps=True, lock_timeout=60, use_backend="auto")
-    return ask(module, dict(request, name=nevras, state="absent", disablerepo=["*"], check=check, **options))
+    request.update(options, enablerepo=split_commas([options.get("enablerepo", "")]))
+    return request
 
 
 def _request(module: object) -> dict:

@@ -111,6 +111,12 @@ class User(Survey):
         """Read a user by its name."""
         return observe_user
 
+    def state_to_save(self, target):
+        """Return the password's hash if the call drops it. The attribute `password` is only its digest."""
+        is_dropped = target.wanted is None or "password" in target.wanted
+        shadow = accounts.find_shadow(target.identity) if is_dropped else None
+        return {} if shadow is None else {"password": shadow.hashed}
+
     def _wanted(self, new):
         args = self.args
         wanted = with_values(args, "uid", "comment", "home", "shell")

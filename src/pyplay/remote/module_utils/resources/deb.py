@@ -74,6 +74,13 @@ class Database:
         fields = self.known(identity.partition(":")[0] + "\n").get(identity)
         return fields and {"selection": fields["Status"].split()[0]}
 
+    def unavailable(self, module, identities):
+        """Return those of `identities` whose installed version is in no repository."""
+        out = module.run_command(["apt-cache", "madison", *identities])[1]
+        rows = re.findall(r"^ *(\S+) \| +(\S+) \| .*Packages$", out, re.MULTILINE)
+        offered = {(self.identity(name), version) for name, version in rows}
+        return [name for name in identities if (name, (self.package(name) or {}).get("version")) not in offered]
+
     def providers(self, name):
         """Return the identities of the packages that provide the virtual package `name`."""
         return [key for key, fields in self.known().items() if name in re.split(r"[ ,]", fields.get("Provides", ""))]

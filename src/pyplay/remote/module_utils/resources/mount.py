@@ -84,8 +84,16 @@ class Mount(part.PartSurvey):
 
     @staticmethod
     def undo_live_state(context, item, point):
-        """Unmount `point` if pyplay mounted it."""
-        mounted_by_pyplay = (item["applied"] or {}).get("mounted") and not (item["former"] or {}).get("mounted")
+        """Unmount `point` if pyplay mounted it. If it returns to its fstab file, mount it again."""
+        former = item["former"] or {}
+        if item["returns"] and former.get("mounted") and former.get("in_fstab") and point not in context.mount_points():
+            if not context.check:
+                program, fstab = context.module.find_program("mount", required=True), part.split(item["id"])[0]
+                context.module.run_command(
+                    [program, *(["-T", fstab] if fstab != "/etc/fstab" else []), point], check=True
+                )
+            return True
+        mounted_by_pyplay = (item["applied"] or {}).get("mounted") and not former.get("mounted")
         if not mounted_by_pyplay or point not in context.mount_points():
             return False
         if context.check:

@@ -153,6 +153,15 @@ class PartSurvey(PathSurvey):
                 target.derived = {name: after[name] for name in after or () if name not in target.wanted}
 
     @staticmethod
+    def live_state(_selector):
+        """Return the undo data with which `undo_live_state` brings back the present state of the running system."""
+        return {}
+
+    def state_to_save(self, target):
+        """Return the part's `live_state`."""
+        return self.live_state(split(target.identity)[1])
+
+    @staticmethod
     def undo_live_state(_context, _item, _selector):
         """When a part is undone, also restore what it has done to the running system. Return whether that was needed.
 

@@ -75,9 +75,10 @@ class Parameter(part.PartSurvey):
         """Read a parameter from its file and the kernel."""
         return observe
 
-    def state_to_save(self, target):
+    @staticmethod
+    def live_state(name):
         """Return the kernel's value."""
-        live = _live_value(part.split(target.identity)[1])
+        live = _live_value(name)
         return {} if live is None else {"live": live}
 
     @staticmethod
@@ -87,9 +88,10 @@ class Parameter(part.PartSurvey):
         if former is None or not os.access(path, os.R_OK | os.W_OK):
             return False
         now = files.read_bytes(path).decode("utf-8", "surrogateescape").split()
-        if now == former.split() or now != (item["applied"] or {}).get("value", "").split():
+        is_ours = now == (item["applied"] or {}).get("value", "").split()
+        if now == former.split() or not (item["returns"] or is_ours):
             return False
-        if _is_set_elsewhere(context, item, name, now):
+        if not item["returns"] and _is_set_elsewhere(context, item, name, now):
             return False
         if not context.check:
             with open(path, "wb") as stream:

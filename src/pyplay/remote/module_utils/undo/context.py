@@ -15,17 +15,19 @@ from pyplay.remote.module_utils.undo.packing import pack, unpack
 DONE, GONE = "done", "gone"
 """DONE: the change was undone. GONE: there was nothing to undo."""
 CHANGED = "it has changed since pyplay applied it"
+MISSING = "its directory, its file or the lines around it are missing"
 
 
 class LeftInPlace(Exception):
     """Raised if a resource must not be removed or restored. The message gives the reason.
 
     If the reason is that other resources still need this one, `needed_by` holds their identities.
+    `holds_data` is true if the reason is what a directory holds.
     """
 
-    def __init__(self, reason, needed_by=()):
+    def __init__(self, reason, needed_by=(), holds_data=False):
         super().__init__(reason)
-        self.needed_by = list(needed_by)
+        self.needed_by, self.holds_data = list(needed_by), holds_data
 
 
 class UndoContext:
@@ -35,6 +37,7 @@ class UndoContext:
 
     - `gone` holds the paths and packages that would have been removed.
     - `texts` holds the content of the files and crontabs that would have been rewritten.
+    - `reports` holds further keys for the answers, by the identity of their resources. See `report`.
     """
 
     def __init__(self, module, state):
@@ -43,6 +46,12 @@ class UndoContext:
         self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
         self.edited = None  # if the last removal edited a file: [path, digest before, digest after]
         self.shows_diff, self.diff = False, None  # whether the current removal reports its `diff`
+        self.saves, self.reports = bool(module.args.get("saves")), {}
+
+    def report(self, item, before, after, kept, loss=""):
+        """Report what a removal destroys for good. If the call `saves`, also report what is needed to undo it."""
+        saved = {"before": before, "after": after, "kept": kept} if self.saves else {}
+        self.reports[item["id"]] = dict(saved, loss=loss)
 
     def show(self, before, after):
         """Report how the current removal changes a text, if that is wanted."""

@@ -8,6 +8,9 @@ An *edit* is a dictionary with these keys:
 - `unended`: the old last line of the file. Only the first edit has this key, and only if that line had no newline.
 """
 
+from pyplay.remote.module_utils import json_text
+from pyplay.remote.module_utils.undo.packing import MAX_BYTES, encode, pack
+
 _MAX_PAIRS = 4000000  # the most line pairs that difflib may have to compare
 
 
@@ -27,6 +30,13 @@ def between(before: str, after: str) -> list:
     if edits and before and not before.endswith("\n"):
         edits[0]["unended"] = old[-1]
     return edits
+
+
+def undo_data(before: str, after: str) -> dict:
+    """Return the undo data of a change from one text to the other. It is empty if the edits are too large."""
+    edits = between(before, after)
+    data = encode(json_text.write(edits, str))
+    return {"edits": [pack(data)]} if edits and len(data) <= MAX_BYTES else {}
 
 
 def _differences(old: list, new: list) -> list:
@@ -93,6 +103,17 @@ def revert(text: str, edits: list) -> object:
     if edits and lines and edits[0].get("unended") == lines[-1]:
         ends_with_newline = False
     return "\n".join(lines) + ("\n" if lines and ends_with_newline else "")
+
+
+def are_reverted(text: str, edits: list) -> bool:
+    """Whether each of `edits` has its old lines between its neighbours in `text`, and nowhere its new ones."""
+    lines = [None, *lines_of(text), None]
+
+    def has(edit: dict, side: str) -> bool:
+        wanted = [edit["above"], *edit[side], edit["below"]]
+        return any(lines[start : start + len(wanted)] == wanted for start in range(len(lines)))
+
+    return all(has(edit, "old") and not has(edit, "new") for edit in edits)
 
 
 def _locate(lines: list, edit: dict, limit: int) -> object:

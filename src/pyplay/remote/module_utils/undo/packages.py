@@ -17,6 +17,7 @@ from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
+_HOW_TO_PURGE = "--with-data purges it now, `dpkg --purge` later"
 _NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)$", re.MULTILINE)
 
 
@@ -41,8 +42,22 @@ def undo(context, items):
         outcomes.update(objections)
     if to_remove:
         outcomes.update(manager.remove(to_remove))
+        if context.check:
+            _report(manager, to_remove)
     context.gone.update(to_remove if context.check else ())
     return [outcomes.get(item["id"], GONE) for item in items]
+
+
+def _report(manager, to_remove):
+    """Report what is lost with each package, and the services that go with it."""
+    context = manager.context
+    unavailable = () if context.saves else manager.unavailable(list(to_remove))  # an undo tries anyway
+    for name, item in to_remove.items():
+        version = manager.version(name)
+        loss = "version %s, which no repository has" % version if name in unavailable else manager.purged(item)
+        context.report(item, {"version": version}, None, {}, loss)
+        if not context.saves:
+            context.reports[name]["units"] = units.defined_by(manager.files(name))
 
 
 def _objections(manager, to_remove):
@@ -111,6 +126,21 @@ class Dpkg:
         """Return the paths that a package has installed."""
         return self._query("-L", self.names[identity]).splitlines()
 
+    def version(self, identity):
+        """Return the installed version of a package."""
+        return self.database.known(identity.partition(":")[0] + "\n")[identity]["Version"]
+
+    def unavailable(self, identities):
+        """Return the packages whose installed version is in no repository."""
+        return self.database.unavailable(self.context.module, identities)
+
+    def purged(self, item):
+        """Return what a purge deletes that installing the package does not bring back, or ""."""
+        is_forced = item["with_data"] and not self._reason_not_to_purge(item)
+        return (
+            "its configuration and data" if is_forced and self._reason_not_to_purge(dict(item, with_data=False)) else ""
+        )
+
     @staticmethod
     def _apt_get(*arguments):
         settings = ["-o", "APT::Get::AutomaticRemove=false", "-o", "APT::Get::Purge=false"]
@@ -166,10 +196,10 @@ class Dpkg:
         ):
             data = self.context.texts.get(path)
             if os.path.isfile(path) and digest != (files.md5_or_none(path) if data is None else files.md5_of(data)):
-                return "its configuration is kept: %s was edited (--with-data purges it)" % path
+                return "its configuration is kept: %s was edited (%s)" % (path, _HOW_TO_PURGE)
         script = self.context.module.run_command(["dpkg-query", "--control-show", name, "postrm"])[1]
         if "purge" in _GENERATED.sub("", script):
-            return "its configuration is kept: a purge may delete data (--with-data purges it)"
+            return "its configuration is kept: a purge may delete data (%s)" % _HOW_TO_PURGE
         return None
 
 
@@ -207,6 +237,23 @@ class Rpm:
     def files(self, identity):
         """Return the paths that a package has installed."""
         return [self.root + path for path in self._run("-ql", *self.versions[identity])[1].splitlines()]
+
+    def version(self, identity):
+        """Return the installed version of a package."""
+        return rpm.parse("", self.versions[identity][0])[1]
+
+    def unavailable(self, identities):
+        """Return the packages whose installed version is in no repository that can be read."""
+        try:
+            offered = dnf.available(self.context.module, self.options)
+        except ModuleFailed:
+            return identities
+        return [identity for identity in identities if self.versions[identity][0] not in offered]
+
+    @staticmethod
+    def purged(_item):
+        """Return "", because rpm deletes no data."""
+        return ""
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""

@@ -10,8 +10,8 @@ from functools import partial
 from pyplay.remote.module_utils import files, json_text
 from pyplay.remote.module_utils.resources import part
 from pyplay.remote.module_utils.resources.kinds import survey_of
-from pyplay.remote.module_utils.undo import crontab, edits
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
+from pyplay.remote.module_utils.undo import crontab, edits, paths
+from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
 
 
@@ -25,31 +25,70 @@ def undo(context, item):
         return _undo_in_crontab(context, item, name)
     if item["id"].startswith("~"):
         if name.startswith("~"):  # the user is gone
-            return GONE
+            return _without_file(item)
         home = os.path.expanduser(item["id"].partition("/")[0])
         name = os.path.join(os.path.realpath(home), os.path.relpath(name, home))
+    undo_live_state = partial(survey_of(item["kind"]).undo_live_state, context, item, selector)
     with OpenPath(context, name) as file:
         if file.file_stat is None:
-            return GONE
+            return _without_file(item)
         original = file.original()
         old = context.texts.get(name, original.data)
         new = encode(former_text(decode(old), item))
-        live_state_changed = survey_of(item["kind"]).undo_live_state(context, item, selector)
-        if new != old and context.check:
-            context.show(old, new)
-            context.texts[name] = new
+        changed = not item["returns"] and undo_live_state()
+        if context.check:
+            _simulate(context, item, name, old, new)
         elif new != old:
             files.replace_content(name, new, original=original)
             context.edited = [name, files.digest_of(old), files.digest_of(new)]
-    return DONE if live_state_changed or new != old else GONE
+    if item["returns"]:  # a mount needs its line
+        changed = undo_live_state()
+    if "file" in item["kept"]:
+        changed = _undo_file(context, item, name, new)
+    return DONE if changed or new != old else GONE
+
+
+def _without_file(item):
+    if item["returns"]:
+        raise LeftInPlace(MISSING)
+    return GONE
+
+
+def _simulate(context, item, name, old, new):
+    """In check mode, note and report that the text `name` changes from `old` to `new`."""
+    kept = edits.undo_data(decode(old), decode(new))
+    loss = "its lines, which are too long" if new != old and not kept else ""
+    kept.update(survey_of(item["kind"]).live_state(part.split(item["id"])[1]))
+    before = _as_found(item, decode(old)) if item["force"] else item["applied"]
+    if (before or {}).get("in_fstab") is False:
+        loss = "a mount that is in no fstab file"
+    context.report(item, before, item["former"], kept, loss)
+    if new != old:
+        context.show(old, new)
+        context.texts[name] = new
+
+
+def _as_found(item, text):
+    """Return the attributes that the part has in `text`, whoever has written it."""
+    select = survey_of(item["kind"]).select
+    return dict(item["applied"], **(select(part.split(item["id"])[1], edits.lines_of(text)) or {}))
+
+
+def _undo_file(context, item, name, text):
+    """Undo what a third-party module has done to a part's file, which now holds `text`. Return whether it changes."""
+    before, after = json_text.read(decode(unpack(item["kept"]["file"])))
+    if before is None and text:
+        return False
+    context.shows_diff = False
+    file = {"id": name, "former": before, "applied": after, "kept": {"written": files.digest_of(text)}}
+    return paths.undo(context, file) == DONE
 
 
 def _undo_in_crontab(context, item, user):
     old = context.texts[user] if user in context.texts else crontab.read(context.module, user) or b""
     new = encode(former_text(decode(old), item))
-    if new != old and context.check:
-        context.show(old, new)
-        context.texts[user] = new
+    if context.check:
+        _simulate(context, item, user, old, new)
     elif new != old:
         crontab.write(context.module, user, new)
     return GONE if new == old else DONE
@@ -65,6 +104,8 @@ def former_text(text, item):
 
     Raises LeftInPlace if that is impossible, or if it would alter a part that another task manages.
     """
+    if item.get("force"):
+        item = dict(item, applied=_as_found(item, text))
     try:
         reverted = _revert_part(text, item)
     except LeftInPlace:
@@ -124,6 +165,8 @@ def _revert_part(text, item):
     calls = [json_text.read(decode(unpack(packed))) for packed in item["kept"].get("edits", ())]
     reverted = edits.revert_all(text, calls)
     if survey_of(item["kind"]).select is None or part.split(item["id"])[1].startswith("edit:"):
+        if edits.are_reverted(text, calls[0]) if calls else "file" in item["kept"]:
+            return text
         if reverted is None:
             raise LeftInPlace(CHANGED if calls else "cannot be undone: its previous lines were not saved")
         return reverted
@@ -134,6 +177,8 @@ def _revert_part(text, item):
         raise LeftInPlace(CHANGED)
     if reverted is not None and find(edits.lines_of(reverted)) == former:
         return reverted
+    if applied is None:
+        return _appended(lines, calls, item)
     start, end = _span_of_part(lines, find)
     if former is None:
         return "".join(line + "\n" for line in lines[:start] + lines[end:])
@@ -143,6 +188,16 @@ def _revert_part(text, item):
             if find(restored) == former:
                 return "".join(line + "\n" for line in restored)
     raise LeftInPlace("cannot be undone: its previous lines were not saved")
+
+
+def _appended(lines, calls, item):
+    """Return the text with a removed part at its end. Raises LeftInPlace if the part's place may matter."""
+    saved = [line for call in calls[:1] for edit in call for line in edit["old"]]
+    if not saved:
+        raise LeftInPlace("cannot be undone: its previous lines were not saved")
+    if item["kind"] == "part" or _find(item["kind"], item["id"], saved) != _fingerprint(item["former"]):
+        raise LeftInPlace(MISSING)
+    return "".join(line + "\n" for line in lines + saved)
 
 
 def _span_of_part(lines, find):

@@ -6,12 +6,13 @@ An `item` describes one path to undo. `take_back` lists its keys.
 import os
 import stat
 
-from pyplay.remote.module_utils import files, modes
+from pyplay.remote.module_utils import accounts, files, modes
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
+from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import unpack
+from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_xattrs
 
 _ATTRIBUTES = ("owner", "group", "mode")
 
@@ -24,18 +25,25 @@ def undo(context, item):
     Raises LeftInPlace, OSError or ModuleFailed.
     """
     with OpenPath(context, item["id"]) as target:
-        if item["former"] is None:
-            return _remove(target, item)
-        former, lost = _within_reach(item["former"], item["applied"] or {})
-        label = ":".join(files.read_context(target.handle.name) or ()) if target.handle else ""
-        outcome = _restore(target, dict(item, former=former))
-        if item["kept"].get("label", label) != label and files.selinux_enabled():
-            if label == item["kept"].get("new_label"):
+        snapshot = Snapshot(target, _observe(target)) if context.check and target.file_stat is not None else None
+        outcome = _remove(target, item) if item["former"] is None else _restore_all(target, item)
+        if snapshot is not None:
+            snapshot.report(item)
+        return outcome
+
+
+def _restore_all(target: OpenPath, item: dict) -> str:
+    former, lost = _within_reach(item["former"], item["applied"] or {})
+    label = ":".join(files.read_context(target.handle.name) or ()) if target.handle else ""
+    outcome = _restore(target, dict(item, former=former))
+    if item["kept"].get("label", label) != label and files.selinux_enabled():
+        if label == item["kept"].get("new_label"):
+            if not target.context.check:
                 wanted = files.WantedAttributes(context=item["kept"]["label"].split(":", 3))
-                files.apply(target.name, wanted, context.check, target.path, target.parent)
-                outcome = DONE
-            else:
-                lost.append("its SELinux context, which has changed since")
+                files.apply(target.name, wanted, False, target.path, target.parent)
+            outcome = DONE
+        else:
+            lost.append("its SELinux context, which has changed since")
     if item["kept"].get("recursive"):
         lost.append("what it holds")
     reason = lost and "cannot be undone: " + ", ".join(lost)
@@ -58,11 +66,31 @@ def _within_reach(former: dict, applied: dict) -> tuple:
 
 def _restore(target: OpenPath, item: dict) -> str:
     applied, former = item["applied"], item["former"]
+    if item.get("returns") and (target.parent if applied is None else target.file_stat) is None:
+        raise LeftInPlace(MISSING)
+    if applied is None and item["kept"].get("directory") == "empty":
+        return _make_directory(target, item)
     if applied is None or "content" in item["kept"] or _type_and_target(former) != _type_and_target(applied):
         return _replace(target, item)
     if target.file_stat is None or type_of(target.file_stat) != applied.get("type"):
         raise LeftInPlace(CHANGED)
     return _restore_attributes(target, applied, former)
+
+
+def _make_directory(target: OpenPath, item: dict) -> str:
+    """Bring back a directory. It may have come back with a package, and then only gets its attributes."""
+    if target.file_stat is not None:
+        if not stat.S_ISDIR(target.file_stat.st_mode):
+            raise LeftInPlace(CHANGED)
+        return _restore_attributes(target, _observe(target), item["former"])
+    if not target.context.check:
+        os.mkdir(target.name, 0o700, dir_fd=target.parent)
+        with OpenPath(target.context, target.path) as made:
+            if made.file_stat is None or made.file_stat.st_uid != os.geteuid():
+                raise LeftInPlace(CHANGED)
+            _make_directory(made, item)
+            restore_xattrs(made.handle.name, item["kept"])
+    return DONE
 
 
 def _type_and_target(attributes):
@@ -83,16 +111,16 @@ def _observe(target):
 def _check_is_as_applied(target, item):
     """Raise LeftInPlace unless `target` is still the file, link or empty directory that pyplay put there."""
     applied, now = item["applied"] or {}, _observe(target)
-    if _type_and_target(now) != _type_and_target(applied):
+    if _type_and_target(now) != _type_and_target(applied) and not item.get("force"):
         raise LeftInPlace(CHANGED)
-    if now["type"] == "file":
+    if now["type"] == "file" and not item.get("force"):
         written_digest = item["kept"].get("written", applied.get("content"))
         if written_digest != target.digest():
             raise LeftInPlace(CHANGED if written_digest else "pyplay cannot confirm that it wrote the content")
     members = target.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""
-        raise LeftInPlace("it is not empty: %s%s" % (", ".join(members[:3]), more))
+        raise LeftInPlace("it is not empty: %s%s" % (", ".join(members[:3]), more), holds_data=True)
 
 
 def _remove(target, item):
@@ -105,7 +133,7 @@ def _remove(target, item):
         raise objection
     lost = None
     if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
-        if _observe(target)["owner"] != item["applied"].get("owner"):
+        if not item.get("force") and not _has_owner(target, item["applied"].get("owner", "")):
             raise LeftInPlace("its owner has changed")
         # Only names count: earlier removals, such as that of an authorized key, edit files in a home.
         added = added_to(target.path, dict(item["inventory"], versions=None)) if item.get("inventory") else []
@@ -123,6 +151,12 @@ def _remove(target, item):
     return DONE if lost is None else lost
 
 
+def _has_owner(target: OpenPath, name: str) -> bool:
+    """Whether `target` belongs to the user `name`, or has belonged to nobody since that account was removed."""
+    owner = _observe(target)["owner"]
+    return owner == name or (owner.isdigit() and accounts.find_user(name) is None)
+
+
 def _replace(target, item):
     """Restore the former file or link."""
     former, packed = item["former"], item["kept"].get("content")
@@ -130,8 +164,9 @@ def _replace(target, item):
         raise LeftInPlace("cannot be undone: its previous content was not saved")
     data = unpack(packed) if former["type"] == "file" else None
     if target.file_stat is not None:
+        only_holds_parts = item["applied"] is None and item.get("implied") and data == b""  # those return by themselves
         if _type_and_target(_observe(target)) == _type_and_target(former) and (
-            data is None or target.digest() == files.digest_of(data)
+            data is None or only_holds_parts or target.digest() == files.digest_of(data)
         ):
             return _restore_attributes(target, item["applied"] or former, former)
         _check_is_as_applied(target, item)
@@ -141,11 +176,11 @@ def _replace(target, item):
         target.show(data or b"")
         target.context.texts[target.path] = data or b""
     else:
-        _write(target, former, data)
+        _write(target, former, data, item["kept"])
     return DONE
 
 
-def _write(target, former, data):
+def _write(target, former, data, kept):
     wanted = files.WantedAttributes(*map(former.get, _ATTRIBUTES))
     if target.file_stat is not None:
         target.check_unchanged()
@@ -154,7 +189,12 @@ def _write(target, former, data):
     if data is not None:
         with files.Replacement(target.path, wanted, follow=False, directory=target.parent) as new:
             new.write(data)
-            new.commit()
+            written = os.dup(new.fd)
+            try:
+                new.commit()
+                restore_xattrs(written, kept)  # last, since a new owner clears capabilities
+            finally:
+                os.close(written)
         return
     link_name = files.temporary_prefix(target.name) + os.urandom(6).hex()
     os.symlink(former["target"], link_name, dir_fd=target.parent)

@@ -11,6 +11,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, json_text
+from pyplay.remote.module_utils.resources.target import is_change
 from pyplay.remote.module_utils.undo import crontab, edits
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
 
@@ -46,6 +47,7 @@ class UndoRecorder:
             for target in targets
             if target.kind == "path" and _may_lose_content(target)
         }
+        self.empty = [target.identity for target in targets if target.wanted is None and _is_empty_directory(target)]
         labelled = [target for target in targets if target.kind == "path"] if files.selinux_enabled() else []
         self.labels = {target.identity: files.read_context(target.identity) for target in labelled}
         self.extra_state = {(target.kind, target.identity): survey.state_to_save(target) for target in own}
@@ -85,26 +87,25 @@ class UndoRecorder:
     def _path_data(self, entry):
         """Return the undo data of a path.
 
-        `written` is the digest of the new content. `content` is the old content, or False if that could not be saved.
         `recursive` says that the call has changed a directory together with what it holds.
         """
-        old, new = ((entry[side] or {}).get("content") for side in ("before", "after"))
+        undo_data = _content_data(entry, self.contents.get(entry["id"]))
         if entry["before"] is None and any(entry["id"] == part.writes[0] for part in self.parts.values()):
-            new = files.digest_of(b"")  # the file itself counts as empty; its lines are undone with the parts
-        undo_data = {"written": new} if new and new != old else {}
+            undo_data["written"] = files.digest_of(b"")  # it counts as empty; its lines are undone with the parts
+        if entry["id"] in self.empty:
+            undo_data["directory"] = "empty"
         if entry["before"] and entry["after"] and entry["id"] + "/" in entry.get("writes", ()):
             undo_data["recursive"] = True
         label = self.labels.get(entry["id"])
         new_label = label and files.read_context(entry["id"])
         if label != new_label:
             undo_data.update(label=":".join(label), new_label=":".join(new_label or ()))
-        if old and old != new:
-            data = self.contents.get(entry["id"])
-            undo_data["content"] = pack(data) if data is not None and files.digest_of(data) == old else False
         return undo_data
 
     def _package_data(self, entry):
         database = getattr(self.survey, "database", None)  # dpkg's database as it was before the call
+        if database and entry["before"] and self.module.check_mode and not entry.get("implied"):
+            return {"unavailable": True} if database.unavailable(self.module, [entry["id"]]) else {}
         return {"configured": True} if entry["before"] is None and database and database.selection(entry["id"]) else {}
 
     def _part_data(self, entry, alone):
@@ -115,9 +116,47 @@ class UndoRecorder:
         if not alone:
             selector = entry["id"].partition("#")[2]
             before = edits.with_former_lines(before, after, lambda line: self.survey.select(selector, [line]))
-        part_edits = edits.between(before, after)
-        data = encode(json_text.write(part_edits, str))
-        return {"edits": [pack(data)]} if part_edits and len(data) <= MAX_BYTES else {}
+        return edits.undo_data(before, after)
+
+
+class FileRecorder:
+    """Saves the one file that a third-party module's arguments name. `target` is that file before the module runs."""
+
+    def __init__(self, target):
+        self.target, self.old = target, b"" if target.before is None else _read(target.identity)
+
+    def add_to(self, entries):
+        """Add the undo data to the changing `entries`, which are the file itself or parts of it."""
+        for entry in filter(is_change, entries):
+            if entry["kind"] == "path" and entry["id"] == self.target.identity:
+                entry["kept"] = _content_data(entry, self.old)
+            elif entry["kind"] != "path":
+                entry["kept"] = self._part_data()
+
+    def _part_data(self):
+        new = _read(self.target.identity)
+        if self.old is None or new is None:
+            return {}
+        sides = pack(encode(json_text.write([self.target.before, self.target.observe()], str)))
+        undo_data = edits.undo_data(decode(self.old), decode(new))
+        return dict(undo_data, file=sides) if undo_data or new == self.old else {}
+
+
+def _content_data(entry, data):
+    """Return the undo data for the content of the path `entry`, which was `data`.
+
+    `written` is the digest of the new content. `content` is the old content, or False if that could not be saved.
+    """
+    old, new = ((entry[side] or {}).get("content") for side in ("before", "after"))
+    undo_data = {"written": new} if new and new != old else {}
+    if old and old != new:
+        undo_data["content"] = pack(data) if data is not None and files.digest_of(data) == old else False
+    return undo_data
+
+
+def _is_empty_directory(target):
+    is_directory = (target.before or {}).get("type") == "directory"
+    return is_directory and os.access(target.identity, os.R_OK) and not os.listdir(target.identity)
 
 
 def _clone_data(path: str) -> "dict[str, str]":

@@ -10,13 +10,16 @@ The argument `items` lists the resources. Each item has these keys:
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
+- `force`: whether it is removed even if it has changed.
+- `returns`: whether it comes back after a removal.
 - `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
 - `diff`: whether check mode reports how the text of the file changes.
 - `neighbours`: the resources that must stay intact. These are services, or other parts of the same file. Many
   items have the same ones, so they arrive as a position in the argument `neighbours`.
 
-Outside check mode, the module stops at the first item that fails or must be left in place.
+Outside check mode, the module stops at the first item that fails or must be left in place, unless that `returns`.
+With the argument `saves`, check mode answers with the undo data of each removal, and stops when the answer is full.
 """
 
 import itertools
@@ -25,13 +28,14 @@ import os
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths
-from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
+from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, UndoContext
 
 OPTIONS = {
     "options": {
         "items": {"type": "raw", "hidden": True},
         "neighbours": {"type": "raw", "hidden": True},
         "state": {"type": "raw", "hidden": True},
+        "saves": {"type": "bool", "hidden": True},
     },
     "check_mode": "full",
     "needs_site": False,
@@ -40,7 +44,7 @@ OPTIONS = {
 
 _UNDOERS = {kind: parts for kind in SURVEYS if hasattr(survey_of(kind), "select")}
 _UNDOERS.update(path=paths, checkout=checkouts, group=groups)
-_MAX_SHOWN = 8000000  # characters of diffs in one answer
+_MAX_SIZE = 8000000  # characters of diffs or undo data in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
 
 
@@ -62,9 +66,8 @@ def _undo_batch(context, batch):
         if batch[0]["kind"] == "data":  # this kind exists only in the controller's records, not on the host
             return [DONE]
         if batch[0]["kind"] == "archive":  # each file that it created is a separate resource
-            return [
-                DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote are not restored"
-            ]
+            is_update = batch[0]["former"] is not None and not batch[0]["returns"]
+            return ["cannot be undone: files that it overwrote are not restored" if is_update else DONE]
         return [_UNDOERS[batch[0]["kind"]].undo(context, batch[0])]
     except (LeftInPlace, ModuleFailed, OSError) as error:
         return [error] * len(batch)
@@ -72,7 +75,8 @@ def _undo_batch(context, batch):
 
 def _to_answer(outcome):
     if isinstance(outcome, LeftInPlace):
-        return {"status": "left", "reason": str(outcome), "needed_by": outcome.needed_by}
+        obstacle = "data" if outcome.holds_data else {CHANGED: "changed", MISSING: "missing"}.get(str(outcome))
+        return {"status": "left", "reason": str(outcome), "needed_by": outcome.needed_by, "obstacle": obstacle}
     if isinstance(outcome, Exception):
         return {"status": "failed", "reason": getattr(outcome, "strerror", None) or str(outcome)}
     if isinstance(outcome, dict):
@@ -85,14 +89,17 @@ def run(module):
     context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
     shared = dict(enumerate(module.args["neighbours"] or ()))
     items = [dict(item, neighbours=shared.get(item.get("neighbours"), ())) for item in items]
-    shown = 0
+    size = 0
     for batch in _batches(items):
         context.edited = context.diff = None
-        context.shows_diff = context.check and batch[0].get("diff") and shown < _MAX_SHOWN
+        context.shows_diff = context.check and batch[0].get("diff") and size < _MAX_SIZE
         outcomes = _undo_batch(context, batch)
-        answers += [dict(_to_answer(outcome), edited=context.edited, diff=context.diff) for outcome in outcomes]
-        shown += len(str(context.diff))
-        if not context.check and any(isinstance(outcome, Exception) for outcome in outcomes):
+        for item, outcome in zip(batch, outcomes):
+            report = context.reports.pop(item["id"], {})
+            answers.append(dict(_to_answer(outcome), edited=context.edited, diff=context.diff, **report))
+            size += len(str(answers[-1]))
+        has_stopped = any(isinstance(outcome, Exception) for outcome in outcomes) and not batch[0].get("returns")
+        if (has_stopped and not context.check) or (context.saves and size >= _MAX_SIZE):
             break
     done = [item["id"] for item, answer in zip(items, answers) if answer["status"] == DONE]
     if not context.check and any(name.startswith(_UNITS) for name in done) and os.path.isdir("/run/systemd/system"):

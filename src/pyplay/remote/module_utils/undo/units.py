@@ -24,6 +24,13 @@ def _files_of(unit):
     return {_real(path) for path in paths if os.path.isfile(path)}
 
 
+def defined_by(paths):
+    """Return the units that have no other file than some of `paths`."""
+    removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
+    names = {os.path.basename(path) + (".service" if "/init.d/" in path else "") for path in removed}
+    return sorted(name for name in names if set() < _files_of(name) <= removed)
+
+
 def needed_by_service(item, paths):
     """Return a LeftInPlace if removing `paths` would leave a service without any unit file, else None.
 

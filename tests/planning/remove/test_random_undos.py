@@ -1,0 +1,116 @@
+"""After any edit of a project, `apply --prune` and `undo last` leave the host as it was, except where the plan said so.
+
+The host is a directory. Its service is a handler that copies the directory, as a daemon reads its configuration.
+"""
+
+import base64
+import json
+import os
+import random
+import re
+import tarfile
+
+import pytest
+from seeds import seeds
+
+KINDS = ("copy", "mode", "directory", "link", "line", "setting", "block", "replace", "key", "archive", "absent", "big")
+THEIRS = {
+    "old0": "zero\n", "old1": "one", "old2": "", "gone0": "x", "gone1": "y", "gone2": "z" * 1_100_000,
+    "conf": "# top\na0=old\nword0 word1\nother\nword2\na1=old\n# end", "tool0": "a", "tool1": "b", "tool2": "c",
+}  # fmt: skip
+NAMED = re.compile(r"^ +[-~] path (\S+?),? .*\n(?: {8}.*\n)*? {8}.*cannot be undone", re.MULTILINE)
+
+
+def task(kind, place, items, value):
+    """Return a task that loops over `items`. `place` chooses between the host's own files and new ones."""
+    top = "{{ playbook_dir }}/host/"
+    file = top + ("old{{ item }}", "new{{ item }}")[place]
+    text = {"path": top + ("conf", "made/for/lines")[place], "create": True}
+    key = base64.b64encode(b"\0\0\0\x0bssh-ed25519\0\0\0 " + bytes(32)).decode()[:-1]
+    arguments = {
+        "copy": {"copy": {"dest": file, "content": f"text {value}\n", "mode": f"06{value}0"}},
+        "mode": {"file": {"path": top + "tool{{ item }}", "mode": f"07{value}5"}},
+        "directory": {"file": {"path": top + "made/in{{ item }}/deep", "state": "directory", "mode": f"07{value}0"}},
+        "link": {"file": {"path": top + "link{{ item }}", "src": f"tool{value}", "state": "link", "follow": False}},
+        "line": {"lineinfile": text | {"line": f"line {{{{ item }}}} {value}", "insertbefore": "other"}},
+        "setting": {"lineinfile": text | {"regexp": "^a{{ item }}=", "line": f"a{{{{ item }}}}={value}"}},
+        "block": {"blockinfile": text | {"marker": "# {mark} {{ item }}", "block": f"same\nblock {value}"}},
+        "replace": {"replace": {"path": top + "conf", "regexp": "word{{ item }}", "replace": f"other{value}"}},
+        "key": {
+            "known_hosts": {
+                "path": top + "known",
+                "name": "h{{ item }}",
+                "key": f"h{{{{ item }}}} ssh-ed25519 {key}{value}",
+            }
+        },
+        "archive": {"unarchive": {"src": "tree{{ item }}.tar", "dest": top}},
+        "absent": {"file": {"path": top + ("gone{{ item }}", "empty{{ item }}")[place], "state": "absent"}},
+        "big": {"copy": {"dest": top + "big{{ item }}", "content": f"{{{{ '{value}' * 600000 * item }}}}"}},
+    }[kind]
+    return arguments | {"loop": items, "notify": "Restart"}
+
+
+def draw(rng):
+    return {"place": rng.randrange(2), "items": rng.sample(range(3), rng.randint(1, 3)), "value": rng.randrange(3)}
+
+
+def edited(rng, tasks):
+    """Return `tasks`, of which some are deleted, renamed or changed, with new ones."""
+    result = {}
+    for name, options in tasks.items():
+        edit = rng.choice(["keep", "delete", "delete", "rename", "empty", *options])
+        changes = {"items": []} if edit == "empty" else {edit: draw(rng)[edit]} if edit in options else {}
+        if edit != "delete":
+            result[name + " again" * (edit == "rename")] = options | changes
+    return result | {kind: draw(rng) for kind in rng.sample(KINDS, 2) if kind not in tasks}
+
+
+def state_of(directory):
+    def describe(path):
+        content = path.readlink() if path.is_symlink() else path.is_file() and path.read_bytes()[:2000]
+        return path.lstat().st_mode, path.lstat().st_uid, content
+
+    return {str(path.relative_to(directory)): describe(path) for path in directory.rglob("*")}
+
+
+@pytest.mark.parametrize("seed", seeds(range(10), 200))
+def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
+    def run(tasks, *words):
+        restart = {"name": "Restart", "shell": "cd {{ playbook_dir }}; rm -rf running; cp -a host running"}
+        named = [{"name": name} | task(name.split()[0], **options) for name, options in tasks.items()]
+        play = {"hosts": "localhost", "gather_facts": False, "tasks": named, "handlers": [restart]}
+        pyplay.write({"site.yml": json.dumps([play])})
+        done = pyplay(*words, "site.yml")
+        assert done.code == 0, done
+        return done.out
+
+    rng, host = random.Random(seed), pyplay.root / "host"
+    pyplay.write({f"host/{name}": text for name, text in THEIRS.items()} | {"tree/sub/a": "a", "tree/b": "b"})
+    for number in range(3):
+        (host / f"empty{number}").mkdir(0o710)
+        with tarfile.open(pyplay.root / f"tree{number}.tar", "w") as archive:
+            archive.add(pyplay.root / "tree", f"tree{number}")
+    tasks = {kind: draw(rng) for kind in rng.sample(KINDS, 6)}
+    if rng.random() < 0.15:  # so that the apply finds some things right
+        run(edited(rng, tasks))
+    run(tasks, "apply", "--auto-approve")
+    files = sorted(path for path in host.rglob("*") if path.is_file() and not path.is_symlink())
+    rng.choice(files).chmod(0o604)
+    with rng.choice(files).open("a") as stream:
+        stream.write("\nby hand\n")
+    if os.geteuid() == 0:
+        os.chown(rng.choice(files), 1, -1)
+
+    before = state_of(host)
+    words = ("destroy",) if rng.random() < 0.15 else ("apply", "--prune", "--max-prune=0")
+    said = run(edited(rng, tasks), *words, "--auto-approve")
+    between = state_of(host)
+    undone = pyplay("undo", "last", "--auto-approve", "--run-handlers")
+    print(said, undone.out, undone.err)
+
+    after, marked = state_of(host), {os.path.relpath(path, host) for path in NAMED.findall(said)}
+    assert {name for name in before | after if before.get(name) != after.get(name)} == marked
+    assert undone.code == (2 if marked else 5 if between == before else 0)
+    assert all(name in undone.out for name in marked)
+    if after != between:
+        assert state_of(pyplay.root / "running").items() >= after.items()
