@@ -18,7 +18,7 @@ THEIRS = {
     "old0": "zero\n", "old1": "one", "old2": "", "gone0": "x", "gone1": "y", "gone2": "z" * 1_100_000,
     "conf": "# top\na0=old\nword0 word1\nother\nword2\na1=old\n# end", "tool0": "a", "tool1": "b", "tool2": "c",
 }  # fmt: skip
-NAMED = re.compile(r"^ +[-~] path (\S+?),? .*\n(?: {8}.*\n)*? {8}.*cannot be undone", re.MULTILINE)
+NAMED = re.compile(r"^ +[-~+/]+ (?:path|archive) (\S+?),? .*\n(?: {8}.*\n)*? {8}.*cannot be undone", re.MULTILINE)
 
 
 def task(kind, place, items, value):
@@ -108,8 +108,10 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     undone = pyplay("undo", "last", "--auto-approve", "--run-handlers")
     print(said, undone.out, undone.err)
 
-    after, marked = state_of(host), {os.path.relpath(path, host) for path in NAMED.findall(said)}
-    assert {name for name in before | after if before.get(name) != after.get(name)} == marked
+    after, marked = state_of(host), {path.removeprefix(f"{host}/") for path in NAMED.findall(said)}
+    unpacked = tuple(name.rpartition("#")[2].removesuffix(".tar") for name in marked if "#" in name)
+    differing = {name for name in before | after if before.get(name) != after.get(name)}
+    assert {name for name in differing if not name.startswith(unpacked)} == {name for name in marked if "#" not in name}
     assert undone.code == (2 if marked else 5 if between == before else 0)
     assert all(name in undone.out for name in marked)
     if after != between:

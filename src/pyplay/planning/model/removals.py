@@ -215,7 +215,6 @@ class RemovalAnswer:
         loss: See `Removal`.
         obstacle: Why the resource is left, if that can be overcome.
         units: The services that go with a package.
-        is_undecided: Whether check mode could not try the removal, because it depends on others.
     """
 
     status: Status
@@ -229,7 +228,6 @@ class RemovalAnswer:
     loss: str = ""
     obstacle: Obstacle | None = None
     units: tuple[str, ...] = ()
-    is_undecided: bool = False
 
     @property
     def is_complete(self) -> bool:

@@ -46,8 +46,6 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     needs it. Without such a one, it becomes a `FORGET`: it stays on the host without a task.
     """
     if outcome.status is Status.DONE:
-        if outcome.is_undecided:
-            removal = replace(removal, evidence="it can be tried only when the others are back")
         return replace(removal, reason=outcome.reason, diff=outcome.diff, contents=outcome.contents, loss=outcome.loss)
     if outcome.status is Status.GONE:
         reason = "it is already gone" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"

@@ -132,7 +132,7 @@ class RemovalCall:
         if (route := safe_route(self._ledger, first)) is None:
             return [RemovalAnswer(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
         if self._check and first.returns and not self._returning.isdisjoint(users_of(route)):
-            return [RemovalAnswer(Status.DONE, is_undecided=True)] * len(removals)
+            return [RemovalAnswer(Status.DONE)] * len(removals)
         identity = await connect.identify(route)
         recorded_machine = self._ledger.document(MACHINE, first.machine).body
         if not all(may_use(recorded_machine, identity, removal.key, removal.claim) for removal in removals):
@@ -294,7 +294,7 @@ def _with_undecided(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) 
     """Return the `outcomes` of check mode, in which a resource that lacks something may return after the others."""
     if not any(outcome.status is Status.DONE for outcome in outcomes):
         return outcomes
-    undecided = RemovalAnswer(Status.DONE, is_undecided=True)
+    undecided = RemovalAnswer(Status.DONE)
     answered = zip(removals, outcomes, strict=False)
     return [
         undecided if each.returns and outcome.obstacle is Obstacle.MISSING else outcome for each, outcome in answered

@@ -45,6 +45,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.request import Caller, RunRequest
 
+_UNTRIED = "What comes back cannot all be tried beforehand. If some of it fails, the rest is still restored."
+
 
 def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, run_handlers: bool = False) -> int:
     """Undo the changes of the run `name`, and return the exit code. Raises AuthorError."""
@@ -65,7 +67,8 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}. Commands cannot be undone.")
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(with_undone_handlers(map(changes.as_shown, probed)), undoing=True)
-            orphans = Orphans(removals=tuple(probed), prunes=True, notes=remover.notes(), defers_handlers=not playbooks)
+            notes = (*remover.notes(), *[_UNTRIED] * any(each.returns and each.changes for each in probed))
+            orphans = Orphans(removals=tuple(probed), prunes=True, notes=notes, defers_handlers=not playbooks)
             code = confirm(remover, orphans, "undo", ask=not auto_approve)
             is_approved, handlers_code = code is None, 0
             if code is None:
