@@ -29,6 +29,7 @@ MIGRATIONS = (
     ("ALTER TABLE pyplay_entries ADD COLUMN receipts TEXT NOT NULL DEFAULT ''",),
     (),  # claims have more fields, and there are new kinds of document
     (),  # documents record what claims were made from; an older pyplay would leave them out of date
+    (),  # entries may have only ended claims and have a `layout`, and removals are recorded as changes
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 

@@ -27,7 +27,7 @@ from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionEr
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-FORMAT, FORMAT_VERSION = "pyplay-plan", 3
+FORMAT, FORMAT_VERSION = "pyplay-plan", 4
 MANIFEST, SIGNATURE = "manifest.json", "signature"
 UPGRADE = "upgrade pyplay, or make a new plan"
 
