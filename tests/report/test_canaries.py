@@ -169,6 +169,15 @@ def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seeds, last):
         write_project(pyplay, [(example, example.old) for example in examples if kind in example.first])
         written = run(command)
 
+    applied = {each: pyplay.root / "out" / each.name for each in examples if "apply" in each.first}
+    texts = {path: path.read_text() for path in applied.values()}
+    for example, path in applied.items():  # the same edits, made by hand
+        path.write_text("".join(f"{each.text}\n" for each in example.new))
+    for output_format in ("text", "markdown", "json"):
+        assert "@@ -" in run(f"drift --format {output_format}", codes=(2,))
+    for path, text in texts.items():
+        path.write_text(text)
+
     write_project(pyplay, [(example, example.new) for example in examples])
     run("plan site.yml --prune --diff --format markdown -o saved.plan")
     diffs = {step["task"]: step["diff"] for step in json.loads(run("show saved.plan --json"))["groups"][0]["steps"]}

@@ -24,6 +24,8 @@ from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.record.state_reader import SECRET, MachineState, StateReader, deciding_claim
+from pyplay.report import old_text
+from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.startup.dataclass import replace
 
@@ -38,24 +40,32 @@ FORMAT_VERSION = 1
 _RECORDED_AGAIN = "it has been recorded again in the meantime"
 
 
-def masked_drift(project: Project, *, accepts: bool) -> dict[str, Any]:
+def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
     """Return the drift of the project's hosts as `find_drift` does, with secrets masked. Raises AuthorError."""
     with closing(open_ledger(project)) as ledger:
         project.check_limit()
-        document = find_drift(project, ledger, accepts=accepts)
+        document = find_drift(project, ledger, accepts=accepts, diffs=diffs)
     for host_report in document["hosts"].values():
         host_report["reason"] = project.secrets.mask(host_report["reason"])
         for resource in (each for each in host_report["drifted"] if "reason" in each):
             resource["reason"] = project.secrets.mask(resource["reason"])
         for attribute in (attribute for resource in host_report["drifted"] for attribute in resource["attributes"]):
             attribute["found"] = mask_value(attribute["found"], project.secrets.mask)
-    return document
+        for resource in host_report["drifted"]:
+            resource["diff"] = _shown_diff(project, resource["diff"])
+    return {**document, "hides_old_text": True} if project.secret_files.has_hidden else document
 
 
-def find_drift(project: Project, ledger: Ledger, *, accepts: bool) -> dict[str, Any]:
+def _shown_diff(project: Project, diff: Mapping[str, Any]) -> str:
+    """Return what may be shown of `diff`. No task is behind it, so both sides are old text."""
+    shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)
+    return diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
+
+
+def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) -> dict[str, Any]:
     """Probe the project's hosts, and return their drift as the data that `--json` prints. Raises AuthorError.
 
-    With `accepts`, also write the drift to the ledger.
+    With `accepts`, also write the drift to the ledger. With `diffs`, an edited file has an unformatted `diff`.
     """
     stack = stack_of(project) if project.request.playbooks else project.request.stack
     hosts = {*select_names(project.inventory, ["all", CONTROLLER], limit=project.options.limit)}
@@ -70,6 +80,8 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool) -> dict[str, 
     machines: dict[str, dict[str, Any]] = {}
 
     def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
+        if isinstance(answer, MachineState) and answer.diffs:  # before accepting replaces the digests of the layouts
+            project.secret_files.add_recorded(ledger, [machine])
         machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
 
     with locks_of(project, ledger, "drift --accept") as locks:
@@ -79,7 +91,11 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool) -> dict[str, 
         elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
             hint = "its changes may show up as drift"
             project.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
-        readers = {machine: StateReader(ledger, machine, own, stack, hosts) for machine, own in scopes.items()}
+        size = project.settings.max_diff_size if diffs else None
+        readers = {
+            machine: StateReader(ledger, machine, own, stack, hosts, max_diff_size=size)
+            for machine, own in scopes.items()
+        }
         answers = call_hosts(project, ledger, readers, on_answer=add_report, zygote=project.caller.zygote)
         for machine, answer in answers.items():
             if machine not in machines:
@@ -137,7 +153,8 @@ def _machine_report(
         names = drifted_attributes(entry, observed) if comparable else []
         if names or (comparable and entry.key in answer.unmet and not entry.accepted):
             reason = {} if names else {"reason": answer.unmet[entry.key]}
-            report["drifted"].append(_describe_drift(entry, observed, names) | reason)
+            diff = {"diff": answer.diffs.get(entry.key, {})}
+            report["drifted"].append(_describe_drift(entry, observed, names) | reason | diff)
             if accepts:
                 user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
                 accepted = _with_drift_accepted(entry, observed, names)

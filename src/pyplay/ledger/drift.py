@@ -13,11 +13,15 @@ from pyplay.source.shapes import is_list
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
+    from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.resources.model import Resource
     from pyplay.source.shapes import ModuleOptions
 
 EXISTS = "(exists)"
 """The pseudo-attribute that drifts when a resource appears or disappears."""
+
+NO_DIFF = "(no diff)"
+"""The marker in `LedgerEntry.secret` for text whose task has had `no_log`, or a `diff` other than true."""
 
 
 _TEXT_OPTIONS = (
@@ -88,6 +92,11 @@ def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str
         elif "content" in claim.watched and claim.module.endswith("copy") and args.get("checksum"):
             contents[claim.stack] = args["checksum"]
     return contents
+
+
+def text_blob(codec: RowCodec, content: str) -> str:
+    """Return the name under which `Ledger.content` finds the text of a file whose digest is `content`."""
+    return codec.digest(["text", content], secret=True)
 
 
 def is_put_back(

@@ -30,7 +30,7 @@ from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.source.shapes import JsonObject
@@ -97,10 +97,16 @@ class Writer:
         self._edits: defaultdict[Key, EditChain] = defaultdict(EditChain)  # by file
         self._order = 0
 
-    def write(self, reports: Sequence[Report]) -> None:
-        """Record `reports` in one transaction. Raises LedgerError."""
+    def write(self, reports: Sequence[Report], texts: Mapping[str, bytes] | None = None) -> None:
+        """Record `reports`, and the blobs with the `texts` of their files, in one transaction. Raises LedgerError."""
+
+        def build_batch() -> Transaction:
+            transaction = self.batch(reports)
+            transaction.blobs.update(texts or {})
+            return transaction
+
         if reports:
-            update(self._ledger, lambda: self.batch(reports))
+            update(self._ledger, build_batch)
 
     def batch(self, reports: Sequence[Report]) -> Transaction:
         """Return the batch that records `reports` in the current ledger, except those of an impostor."""

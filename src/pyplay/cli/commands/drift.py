@@ -8,13 +8,14 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, WORKSPACE
-from pyplay.cli.tools.report_options import FORMAT, format_of, show
+from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
 DRIFT_OPTIONS = (
     *FORMAT,
+    *NO_DIFF,
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
@@ -54,7 +55,7 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     project, console = open_quietly(o.request(params), o.caller(params))
     with Remembering() as history, console.logging_errors():
         history.watch(project, console, "drift")
-        document = masked_drift(project, accepts=accepts)
+        document = masked_drift(project, accepts=accepts, diffs=not params["no_diff"])
         hosts = select_names(project.inventory, "all", limit=project.options.limit)
         history.drift_found(document, hosts, of_all_stacks=not (project.request.stack or project.request.playbooks))
     show(document, console.output, output_format, is_drift=True)

@@ -30,6 +30,7 @@ class LedgerNotes(NamedTuple):
         disconnected: Whether the connection was lost during a call, which may therefore never have reached the host.
         confirmed: The resources that the task still wants, but has not reported because the ledger is up to date.
             Each comes with the task's `Claim.claimant`.
+        texts: The name and blob of the texts of the reported files (see `file_texts`).
     """
 
     reports: tuple[Report, ...]
@@ -37,6 +38,7 @@ class LedgerNotes(NamedTuple):
     intent_scopes: tuple[str, ...] = ()
     disconnected: bool = False
     confirmed: tuple[tuple[Key, tuple[str, ...]], ...] = ()
+    texts: tuple[tuple[str, bytes], ...] = ()
 
 
 class TaskReads(NamedTuple):

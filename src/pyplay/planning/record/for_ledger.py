@@ -14,10 +14,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.secrecy import Secrecy, holds_secret
+from pyplay.planning.record.file_texts import SentText
+from pyplay.planning.record.secrecy import Secrecy, holds_secret, without_diff
 from pyplay.planning.record.traits import never_changed
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
+from pyplay.source import inputs
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.keywords import notifications_of
@@ -83,4 +85,20 @@ def with_secrets_marked(
     secrets = item.base.environment.secrets
     secrecy = Secrecy(task.args, secrets, private=item.outcome.private, shows_diff=task.diff is not False)
     sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
-    return secrecy.mark_secrets(call, declared_secrets, sent_files.get("src"))
+    call = secrecy.mark_secrets(call, declared_secrets, sent_files.get("src"))
+    return call if _allows_diff(item) else without_diff(call)
+
+
+def text_to_save(item: ItemRun, call: Call, call_options: Mapping[str, Any]) -> SentText | None:
+    """Return the content that `call` sends, if a drift report may compare its file with that."""
+    sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
+    if call.module != "copy" or "src" not in sent_files or "_size" not in call.args or not _allows_diff(item):
+        return None
+    is_plain_run = inputs.view().is_live  # it does not take the values of secret stores for secrets
+    if is_plain_run or 0 < item.context.settings.max_diff_size < call.args["_size"]:
+        return None
+    return SentText(sent_files["src"], call.args["_size"], item.base.environment.secrets)
+
+
+def _allows_diff(item: ItemRun) -> bool:
+    return item.task.diff in (None, True) and not item.outcome.private

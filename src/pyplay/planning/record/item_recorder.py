@@ -26,7 +26,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy
 from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
-from pyplay.planning.record.for_ledger import step_fields, with_secrets_marked
+from pyplay.planning.record.for_ledger import step_fields, text_to_save, with_secrets_marked
 from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.record.protocol import CANDIDATES, IDS
 from pyplay.planning.snapshot.replay_keys import ReplayKey
@@ -340,6 +340,8 @@ class ItemRecorder:
         if ledger_view.records and finding.machine:
             # The binding is a digest of who has answered. By it, the ledger tells a reinstalled host from the old one.
             call = replace(call, binding=finding.machine["binding"])
+        if ledger_view.records and (text := text_to_save(self.item, call, call_options)):
+            ledger_view.note_text(self.item.host, self.item.task.address, call.args["checksum"], text)
         return with_secrets_marked(self.item, call, finding, call_options, self._environment)
 
 

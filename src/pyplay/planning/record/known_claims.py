@@ -17,6 +17,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.codec import dumps
+from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import belongs_to
 from pyplay.ledger.model import SECRET_TEXT, Unreadable
@@ -61,7 +62,7 @@ class KnownClaims:
             return False
         fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
         secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
-        if SECRET_TEXT in secret and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
+        if _hides_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
             return False
         return _fingerprint(report.claim, report.resource.after) in fingerprints
 
@@ -83,7 +84,7 @@ class KnownClaims:
         for entry in filter(is_reliable, entries_in(self._ledger, scope)):
             claims = filter(is_current, entry.claims)
             fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
-            if SECRET_TEXT in entry.secret:
+            if _hides_text(entry.secret):
                 self._secrecy.update(hash((entry.key, name)) for name in entry.secret)
         self._fingerprints[scope] = fingerprints
         return fingerprints
@@ -104,6 +105,10 @@ def is_reliable(entry: LedgerEntry) -> bool:
     if entry.accepted:  # it holds drift that the user has accepted, and that a task may undo
         return False
     return not entry.secret or entry.is_readable  # its secrets may be encrypted with another key
+
+
+def _hides_text(secret: Sequence[str]) -> bool:
+    return SECRET_TEXT in secret or NO_DIFF in secret
 
 
 def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:

@@ -124,6 +124,7 @@ class LedgerRecorder(MachineTracker):
         self.renewals = renewals
         self._ledger, self._run, self._warn, self._locks = ledger, run, warn, locks
         self._pending_reports: list[Report] = []
+        self._pending_texts: dict[str, bytes] = {}
         self._identities: set[tuple[str, ...]] = set()  # the name, binding and route of each that was ever queued
         # The identities that are not written yet: the first one under each name, and any further ones.
         self._first_identities: dict[str, Mapping[str, Any]] = {}
@@ -166,6 +167,7 @@ class LedgerRecorder(MachineTracker):
         super().result_received(result)
         for report in notes.reports:
             self._queue_report(report)
+        self._pending_texts.update(notes.texts)
         if notes.intent_scopes:
             self._note_ended(result, notes)
         if result.notify and not result.failed and notes.intent_scopes:
@@ -274,8 +276,9 @@ class LedgerRecorder(MachineTracker):
         # If the write fails, the news for the intents is dropped with the reports, so that no later flush closes them.
         closer, self._closer = self._closer, None
         reports, self._pending_reports = self._pending_reports, []
+        texts, self._pending_texts = self._pending_texts, {}
         if reports:
-            self._writer.write(reports)
+            self._writer.write(reports, texts)
         if closer is not None and closer.scopes:
             self.before_closing()
             closer.close()

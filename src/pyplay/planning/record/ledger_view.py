@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.applied_calls import AppliedCalls
+    from pyplay.planning.record.file_texts import SentText
     from pyplay.planning.record.intent_writer import IntentWriter
     from pyplay.planning.record.protection import Protections
     from pyplay.planning.record.recorded_ids import RecordedIds
@@ -41,6 +42,7 @@ class _RunningTask:
         self.intent_scopes: set[str] = set()  # the machines and services for which it has written intents
         self.confirmed: list[tuple[Key, tuple[str, ...]]] = []  # its resources that are recorded already, and for whom
         self.was_disconnected = False
+        self.texts: dict[str, SentText] = {}  # what it has sent to files, by digest
 
 
 class LedgerView:
@@ -60,6 +62,7 @@ class LedgerView:
         self.machines = SeenMachines(ledger, records=records)  # who has answered this worker
         self._claims = KnownClaims(ledger, stack, self.machines)
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
+        self._saved_texts: set[str] = set()  # the digests of those that this worker has passed on
 
     # -- what a worker looks up ----------------------------------------------------------------------------------
 
@@ -129,6 +132,10 @@ class LedgerView:
         """Note that the task at `address` has lost its connection, so its call may never have reached the host."""
         self._running_task(host, address).was_disconnected = True
 
+    def note_text(self, host: str, address: str, digest: str, text: SentText) -> None:
+        """Note a text that the task at `address` has sent. It is saved if the task has news about its file."""
+        self._running_task(host, address).texts[digest] = text
+
     def notes(self, host: str, steps: Sequence[Step], contacted: Sequence[str] = ()) -> LedgerNotes | None:
         """Return the resources and machines that the controller must record for one task's `steps`, or None.
 
@@ -149,7 +156,12 @@ class LedgerView:
         was_disconnected = any(task.was_disconnected for task in tasks)
         if not (new_reports or machines or intent_scopes or confirmed):
             return None
-        return LedgerNotes(tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed)
+        texts = ()
+        if new_reports and (sent := {digest: text for task in tasks for digest, text in task.texts.items()}):
+            from pyplay.planning.record.file_texts import blobs_for  # noqa: PLC0415
+
+            texts = tuple(blobs_for(new_reports, sent, self._saved_texts, self.ledger.codec))
+        return LedgerNotes(tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts)
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""

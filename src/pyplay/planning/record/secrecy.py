@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELECTOR
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.kinds import kind_of
@@ -160,6 +161,12 @@ class Secrecy:
         """Whether the resource's name is written literally in the task."""
         name = identity.partition("#")[0]
         return any(self._is_literal(option) and self._raw_args[option] == name for option in ("path", "dest", "name"))
+
+
+def without_diff(call: Call) -> Call:
+    """Return `call` with its files marked as having no diff in a drift report."""
+    resources = (_with_markers(each, [NO_DIFF]) if _has_text(each) else each for each in call.resources)
+    return replace(call, resources=tuple(resources))
 
 
 def _with_markers(resource: Resource, markers: Collection[str]) -> Resource:

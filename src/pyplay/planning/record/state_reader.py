@@ -23,11 +23,12 @@ from pyplay.ledger import intents
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.drift import contents_by_stack, drifted_attributes, is_put_back
+from pyplay.ledger.drift import NO_DIFF, contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.record.examine import Terms, examine, place_of
+from pyplay.planning.record.file_texts import MAX_BYTES, applied_text, diff_with_host
 from pyplay.planning.record.protocol import IDS, observing_call
 from pyplay.planning.record.repeated_calls import (
     ONLY_A_PLAN,
@@ -69,6 +70,7 @@ class MachineState:
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
         versions: The version of each ledger entry when it was read.
+        diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
     """
 
     machine: str
@@ -77,6 +79,7 @@ class MachineState:
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
+    diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
 
     def has_missed(self, key: Key) -> bool:
         """Whether a resource was not read, although its kind can be read without a playbook."""
@@ -96,6 +99,7 @@ class StateReader:
 
     If `of_intents` is set, it reads the resources of the open intents instead. An open intent is a change that was
     announced but not confirmed. If `hosts` is given, only the resources on those hosts or claimed by them are read.
+    With `max_diff_size`, which is that setting, edited files are read, too.
     """
 
     ledger: Ledger
@@ -104,6 +108,7 @@ class StateReader:
     stack: str | None = None
     hosts: Collection[str] | None = None
     of_intents: bool = False
+    max_diff_size: int | None = None
 
     async def __call__(self, connect: DirectAccess) -> MachineState:
         """Read the resources with one call per become user.
@@ -142,7 +147,27 @@ class StateReader:
                 if not error.no_such_user:
                     raise
                 answer.unprobed |= dict.fromkeys(claims, str(error))
+        if self.max_diff_size is not None and not answer.is_replaced:
+            await self._add_diffs(connect, entries, answer)
         return answer
+
+    async def _add_diffs(self, connect: DirectAccess, entries: Mapping[Key, LedgerEntry], answer: MachineState) -> None:
+        """Add to `answer` how the files among `entries` have been edited."""
+        files = (key for key in answer.observed if key.kind == "path" and key.scope == self.machine)
+        edited = [key for key in files if "content" in drifted_attributes(entries[key], answer.observed[key])]
+        if not edited:
+            return
+        recorded = self.ledger.entries(self.machine).values()  # a line of the file may belong to another stack
+        private = {name.file for each in recorded if NO_DIFF in each.secret for name in (each.key.id, *each.needs)}
+        limit, room = self.max_diff_size or MAX_BYTES, MAX_BYTES
+        for key in sorted(edited):
+            entry, claim = entries[key], deciding_claim(entries[key], None)
+            if room <= 0 or claim is None or entry.is_hidden or key.identity in private:
+                continue
+            if (applied := applied_text(self.ledger, entry)) is not None:
+                remote, digest = connect(claim.route, check_mode=True), (answer.observed[key] or {})["content"]
+                diff = answer.diffs[key] = await diff_with_host(remote, key.identity, applied, digest, limit)
+                room -= len(diff.get("after", ""))
 
     def _subjects(self) -> Iterator[tuple[LedgerEntry, Claim]]:
         """Yield the entries to read, each with the claim that says how to reach it and as which user."""

@@ -11,7 +11,8 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from pyplay.planning.render.plan_text import format_value, pluralize
-from pyplay.planning.render.removals_text import host_names
+from pyplay.planning.render.removals_text import diff_lines, host_names
+from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
@@ -29,7 +30,7 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
 
 def write_drift(document: JsonObject, output: Output) -> None:
     """Write a block for each set of hosts with the same drift, then the totals."""
-    blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}  # the hosts, by their lines
+    blocks: dict[tuple[tuple[str, str | None], ...], list[str]] = {}  # the hosts, by their lines
     for host, report in document["hosts"].items():
         blocks.setdefault(tuple(_host_lines(host, report, output)), []).append(host)
     for lines, hosts in blocks.items():
@@ -37,14 +38,16 @@ def write_drift(document: JsonObject, output: Output) -> None:
             continue
         heading = (host_names(output, hosts) + ":", "highlight")
         for text, colour in (heading, *lines, ("", "")):
-            output.line(one_line(text), colour)
+            output.line(text if colour is None else one_line(text), colour or "")
     if others := document["not_in_inventory"]:
         output.line(one_line(f"In the ledger, but not in the inventory: {host_names(output, others)}"))
+    if document.get("hides_old_text"):
+        output.line(HOW_TO_REVEAL)
     output.line(_summary(document))
 
 
-def _host_lines(host: str, report: JsonObject, output: Output) -> Iterator[tuple[str, str]]:
-    """Yield the text and colour of each line about `host`."""
+def _host_lines(host: str, report: JsonObject, output: Output) -> Iterator[tuple[str, str | None]]:
+    """Yield the text and colour of each line about `host`. Without a colour, the text is ready to print."""
     if report["status"] != "probed":
         yield f"    x {report['status']}: {report['reason']}", "error"
     for resource in report["drifted"]:
@@ -58,6 +61,7 @@ def _host_lines(host: str, report: JsonObject, output: Output) -> Iterator[tuple
             # Values that are hidden, such as a file's content, look equal here.
             change = "differs" if applied == found else f"{format_value(applied)} -> {format_value(found)}"
             yield f"        {attribute['name']}: {change}", ""
+        yield from ((line, None) for line in diff_lines(output, resource.get("diff", "")))
     for resource in report["not_probed"]:
         yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
 
