@@ -217,6 +217,8 @@ PLACES = [
     Place("a playset's snapshots", OURS, "playset/snapshots.py", remove_snapshots),
     Place("a playset's old logs and git mirrors", OURS, "playset/cleanup.py", "test_only_old_and_unused_files_are_cleaned_up"),
     Place(".gitignore beside a new ledger", OURS, "ledger/store/sqlite.py", create_a_ledger),
+    Place("the undo data of old runs, by undo_runs", NAMED, "ledger/store/trimming.py",
+          "test_what_is_still_needed_survives_trimming"),
     Place("a workspace, by ledger push", NAMED, "ledger/store/dump.py", "test_push_takes_only_a_whole_and_current_pull"),
     Place("downloads, clones and unpacked archives", SCRATCH,
           "content/context.py content/server.py content/metadata.py content/network/download.py content/repository.py "

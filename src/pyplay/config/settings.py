@@ -144,6 +144,7 @@ class Settings:
         None, "The tasks that only read, so that plans may run them: one `ROLE : TASK NAME` on each line."
     )
     max_prune: int = own_setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
+    undo_runs: int = own_setting(0, "The runs with changes, per stack, that can still be undone; 0 for all.")
     workspace: str = own_setting("default", "The workspace of the ledger.")
     # the history of runs
     history: bool = own_setting(True, "Record runs, plans and applies for `pyplay runs`.")

@@ -24,6 +24,7 @@ RUN = "run"
 
 When the run ends, it also gets `ended` and the counts `seen` and `changed`. A complete undo adds `undone`.
 A prune or destroy that can be undone has `records_as`: the run that has its changes, which for a prune is its apply.
+It is `trimmed` once its change records have been dropped (see `store/trimming.py`).
 """
 
 APPLIED = "applied"

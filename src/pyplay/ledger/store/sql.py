@@ -146,25 +146,24 @@ class Ledger:
 
     def write(self, transaction: Transaction) -> None:
         """Write all of `transaction` or nothing. Raises ConflictError if a row has changed since it was read."""
-        if not (transaction.put or transaction.remove or transaction.changes or transaction.blobs):
-            return
+        if transaction.put or transaction.remove or transaction.changes or transaction.blobs:
+            self.database.write(lambda: self.execute(transaction), durable=transaction.durable)
+
+    def execute(self, transaction: Transaction) -> None:
+        """Like `write`, within a transaction of the database that the caller has begun."""
         database, workspace = self.database, self.workspace
-
-        def work() -> None:
-            if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
-                database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
-            for table, kind in ((_ENTRIES, LedgerEntry), (_DOCUMENTS, Document)):
-                old = [row for row in (*transaction.remove, *transaction.put) if type(row) is kind and row.version]
-                self._alter_each(table.delete, [self._stored_key(row) for row in old])
-                self._alter_each(table.insert, [self._row(row) for row in transaction.put if type(row) is kind])
-            self._index([row for row in transaction.put if isinstance(row, LedgerEntry)])
-            self._add_changes(transaction.changes)
-            if removed := [(workspace, digest) for digest in transaction.removed_blobs]:
-                database.execute_many("DELETE FROM pyplay_blobs WHERE workspace = ? AND digest = ?", removed)
-            blobs = [(workspace, *blob) for blob in transaction.blobs.items()]
-            database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
-
-        database.write(work, durable=transaction.durable)
+        if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
+            database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
+        for table, kind in ((_ENTRIES, LedgerEntry), (_DOCUMENTS, Document)):
+            old = [row for row in (*transaction.remove, *transaction.put) if type(row) is kind and row.version]
+            self._alter_each(table.delete, [self._stored_key(row) for row in old])
+            self._alter_each(table.insert, [self._row(row) for row in transaction.put if type(row) is kind])
+        self._index([row for row in transaction.put if isinstance(row, LedgerEntry)])
+        self._add_changes(transaction.changes)
+        if removed := [(workspace, digest) for digest in transaction.removed_blobs]:
+            database.execute_many("DELETE FROM pyplay_blobs WHERE workspace = ? AND digest = ?", removed)
+        blobs = [(workspace, *blob) for blob in transaction.blobs.items()]
+        database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
 
     def _alter_each(self, statement: str, rows: Sequence[Sequence[Any]]) -> None:
         """Run `statement` for each row. Raises ConflictError unless it affects exactly that many rows.

@@ -21,6 +21,7 @@ from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import Locks, now, scope_lock
 from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.planning.record.hosts import hosts_of, settle_intents
 from pyplay.planning.record.last_wanted import outdated_removals
@@ -130,6 +131,7 @@ def record_apply(
         recording.recorder.on_waking = recheck_after_suspension
         yield recording
         recording.end()
+        trim(ledger, stack, project.settings.undo_runs)
 
 
 def _scopes_to_lock(plan: Plan) -> list[str]:

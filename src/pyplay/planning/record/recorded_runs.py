@@ -109,11 +109,14 @@ class Recording:
 
         With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
         """
-        document = self.ledger.document(RUN, self.run)
         ending = {"ended": now(), "seen": self.recorder.seen, "changed": self.recorder.changed}
-        ended = replace(document, body={**(document.body or {}), **ending})
-        hosts = self.recorder.seen.keys()
-        update(self.ledger, lambda: Transaction(put=[ended, self._wanted(hosts)] if wants_all else [ended]))
+
+        def build_batch() -> Transaction:
+            document = self.ledger.document(RUN, self.run)  # another controller may trim the run at any time
+            ended = replace(document, body={**(document.body or {}), **ending})
+            return Transaction(put=[ended, self._wanted(self.recorder.seen.keys())] if wants_all else [ended])
+
+        update(self.ledger, build_batch)
 
 
 def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
