@@ -25,7 +25,7 @@ from pyplay.inventory.patterns import select_names
 from pyplay.inventory.ranges import HostRangeError, expand_host
 from pyplay.source.splitter import parse_kv
 
-seeded = settings(derandomize=True, database=None, max_examples=100, deadline=None)
+seeded = settings(database=None, max_examples=100, deadline=None)
 NAMES = st.text("abcxyz", min_size=1, max_size=4)
 VERSIONS = st.tuples(*[st.integers(0, 11)] * 3)
 COMPARISONS = {

@@ -122,7 +122,7 @@ EXPRESSIONS = st.recursive(
 )
 
 
-@settings(max_examples=400, derandomize=True)
+@settings(max_examples=400)
 @given(EXPRESSIONS)
 def test_what_a_plan_knows_is_what_every_run_finds(expression: str) -> None:
     for value in (0, 2, "", "a", None, [1, [2]], {"k": 1}):
