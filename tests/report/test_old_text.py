@@ -198,3 +198,10 @@ def test_no_diff_leaves_out_a_secret_that_nothing_tells_of(pyplay):
         text = pyplay(*words, "--no-diff").out
         assert ("/env" in text, "PORT" in text, "sesame" in text) == (True, False, False), text
     assert "-KEY=sesame-old" in pyplay("show", "x.plan").out
+
+
+def test_a_secret_that_a_task_reads_from_the_file_and_writes_back_stays_hidden():
+    assert sides("a=1|pass=olden", "pass: olden|a: 1", Writer("copy"), "a=1|pass=olden") == (
+        "a=1|pass=*",
+        "pass: *|a: 1",
+    )

@@ -122,10 +122,15 @@ class OldText:
 
     def __init__(self, before: str, after: str, secrets: SecretTexts, writer: Writer, layout: str = "") -> None:
         self._old, self._new, self._writer = before.split("\n"), after.split("\n"), writer
+        self._proven = _proven_parts(self._old, layout)
+        for line, parts in self._proven.items() if traits_of(writer.action).whole_file else ():
+            # A task that reads the file and writes it back brings along secrets that the run has never opened.
+            secret = line[len(parts[0]) : len(line) - len(parts[-1])]
+            if secret and secret in after and not secrets.spans(line):
+                secrets.add(secret)
         self._with_secret = _masked_lines(before, secrets) | _masked_lines(after, secrets)
         self._secrets = secrets
         self._own = writer.own_lines(self._old, self._new)
-        self._proven = _proven_parts(self._old, layout)
         self._distrust_new_places()
         self.hidden_sides: list[str] = []
 

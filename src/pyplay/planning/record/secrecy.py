@@ -112,7 +112,8 @@ class Secrecy:
         is_secret = bool(spans) or holds_secret(call.args, self._secrets)
         if not (is_secret or changes_text):
             return []
-        layout = layout_of(text, sorted(spans)) if 0 < len(text) <= _MAX_LAYOUT_CHARS else ""
+        # Text without a known secret proves nothing. It may have been read from the file, with the secrets in that.
+        layout = layout_of(text, sorted(spans)) if spans and len(text) <= _MAX_LAYOUT_CHARS else ""
         return [SECRET_TEXT if is_secret else PLAIN_TEXT, *([LAYOUT + layout] if layout else [])]
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
