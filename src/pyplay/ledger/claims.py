@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, names_to_watch, watched_groups
+from pyplay.ledger.drift import EXISTS, NO_DIFF, drifted_attributes, groups_of, names_to_watch, watched_groups
 from pyplay.ledger.model import IDENTITY, LAYOUT, SECRET_TEXT, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
@@ -86,7 +86,7 @@ def _still_secret(entry: LedgerEntry) -> Collection[str]:
     """Return the secret attributes of `entry`. If a host has invented very many, omit those that it no longer has."""
     if len(entry.secret) <= _MAX_SECRET_NAMES:
         return entry.secret
-    names = {IDENTITY, SELECTOR, SECRET_TEXT, *DIGESTS, *(entry.attributes or ()), *(entry.original or ())}
+    names = {IDENTITY, SELECTOR, SECRET_TEXT, NO_DIFF, *DIGESTS, *(entry.attributes or ()), *(entry.original or ())}
     return names.intersection(entry.secret)
 
 

@@ -146,7 +146,7 @@ class RowCodec:
         fields: dict[str, Any] = dict(zip(map(sys.intern, body), body.values(), strict=True))
         fields["watched"], fields["notify"] = tuple(body.get("watched", ())), tuple(body.get("notify", ()))
         if "secret" in body:
-            decrypted = self._decrypt(body["secret"])
+            decrypted = self.decrypt(body["secret"])
             placeholders = {"address": "(secret)", "unreadable": body["secret"]}
             fields |= {**(placeholders if isinstance(decrypted, Unreadable) else decrypted), "secret": True}
         if "lifecycle" in fields:
@@ -158,10 +158,10 @@ class RowCodec:
     def read_entry(self, key: Key, body: JsonObject, version: int = 0) -> LedgerEntry:
         """Return the entry that is stored under `key`."""
         secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
-        if "layout" in body and isinstance(layout := self._decrypt(body["layout"]), str):
+        if "layout" in body and isinstance(layout := self.decrypt(body["layout"]), str):
             secret = tuple(sorted((*secret, LAYOUT + layout)))
         if "identity" in body:
-            alias, decrypted = key.identity, self._decrypt(body["identity"])
+            alias, decrypted = key.identity, self.decrypt(body["identity"])
             identity, needs = (alias + decrypted.sealed, ()) if isinstance(decrypted, Unreadable) else decrypted
             key = key._replace(identity=identity)
         return LedgerEntry(
@@ -216,13 +216,14 @@ class RowCodec:
     def _decrypt_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
-        return {name: self._decrypt(value) if name in secret else value for name, value in values.items()}
+        return {name: self.decrypt(value) if name in secret else value for name, value in values.items()}
 
     def _encrypt(self, value: Any) -> str:
         if isinstance(value, Unreadable):
             return value.sealed
         return base64.b64encode(self._key.encrypt(dumps(value).encode())).decode()
 
-    def _decrypt(self, encrypted: str) -> Any:
+    def decrypt(self, encrypted: str) -> Any:
+        """Return one encrypted value of a body, or `Unreadable`."""
         data = self._key.decrypt(base64.b64decode(encrypted))
         return Unreadable(encrypted) if data is None else json.loads(data)

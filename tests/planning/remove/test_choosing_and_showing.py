@@ -33,12 +33,12 @@ def copy(name: str, content: str = "x", **keywords: Any) -> dict[str, Any]:
 @pytest.mark.long
 def test_undo_last_never_takes_an_older_run(pyplay: Any) -> None:
     apply(pyplay, copy("shop"), copy("blog"))
-    first = pyplay("ledger", "runs").out.split()[0]
-    for more, words, reason in (([], ("--prune",), "the prune of"), ([{"command": "true"}], (), "changed no resource")):
-        apply(pyplay, copy("shop"), *more, words=words)
-        done = pyplay("undo", "last", "--auto-approve")
-        assert (done.code, reason in done.err, first in done.err) == (5, True, True), done.err
-    assert (pyplay.root / "shop").exists()
+    apply(pyplay, copy("shop"), words=("--prune",))
+    pruning = pyplay("ledger", "runs").out.splitlines()[1].split()[0]
+    apply(pyplay, copy("shop"), {"command": "true"})
+    done = pyplay("undo", "last", "--auto-approve")
+    assert (done.code, "changed no resource" in done.err, pruning in done.err) == (5, True, True), done.err
+    assert ((pyplay.root / "shop").exists(), (pyplay.root / "blog").exists()) == (True, False)
 
 
 @pytest.mark.long

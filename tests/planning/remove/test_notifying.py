@@ -1,4 +1,4 @@
-"""A prune runs the handlers of what it removes. Undo and destroy only name them."""
+"""A prune and an undo notify the handlers of what they change. A destroy only names them."""
 
 from __future__ import annotations
 
@@ -99,3 +99,40 @@ def test_a_destroy_takes_pending_handlers_out_of_the_status(pyplay):
     assert pyplay(*APPLY).code == 2
     assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
     assert "1 host: 1 reverted." in pyplay(*STATUS).out
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("at_once", [True, False])
+def test_the_handlers_of_an_undo_run_at_once_or_in_the_next_apply(pyplay, at_once):
+    handlers = [RELOAD | {"when": "made is changed"}, TELL]
+    for sites in (["a", "b"], ["a", "c"]):
+        write(pyplay, sites, handlers)
+        pyplay(*APPLY)
+    pyplay.write({"log": ""})
+    done = pyplay("undo", "last", "--auto-approve", *["--run-handlers"] * at_once)
+    assert (done.code, (pyplay.root / "log").read_text()) == (0, "a b\n" * at_once), done
+    write(pyplay, ["a", "b"], handlers)
+    pyplay(*APPLY)
+    assert (pyplay.root / "log").read_text() == "a b\n"
+
+
+def compiling(pyplay, task, rules):
+    tasks, handler = [task | {"loop": rules, "notify": "Compile"}], {"name": "Compile", "command": "cp rules rules.db"}
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": [handler]}
+    pyplay.write({"site.yml": json.dumps([play])})
+    return pyplay(*APPLY)
+
+
+@pytest.mark.long
+def test_an_emptied_file_goes_after_the_handlers_of_its_lines(pyplay):
+    task = {"lineinfile": {"path": "rules", "line": "{{ item }}", "create": True}}
+    assert [compiling(pyplay, task, rules).code for rules in (["a", "b"], ["b"], [], [])] == [0] * 4
+    assert {path.name: path.read_text() for path in pyplay.root.glob("rules*")} == {"rules.db": ""}
+
+
+@pytest.mark.long
+def test_a_handler_that_needs_a_pruned_file_fails_only_once(pyplay):
+    task = {"copy": {"dest": "./rules", "content": "{{ item }}"}}
+    first, pruning, later = (compiling(pyplay, task, rules) for rules in (["a"], [], []))
+    assert (first.code, pruning.code, later.code) == (0, 2, 0)
+    assert "will not be tried again" in pruning.err

@@ -37,7 +37,7 @@ def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
     tasks = [copy("renamed") | {"name": "new"}, copy("when", when=False), line | {"loop": ["c"]}]
     assert "cannot be used with --tags" in apply(pyplay, tasks, "--prune", "--tags=a").err
     assert "max_prune is 1" in apply(pyplay, tasks, "--prune", "--max-prune=1").err
-    assert "Pruned: 2 removed, 1 restored, 1 forgotten." in apply(pyplay, tasks, "--prune").out
+    assert "Pruned: 2 removed, 1 restored, 1 left in place." in apply(pyplay, tasks, "--prune").out
     others = {"adopted": "theirs", "edited": "by hand", "shared": "ours"}
     pruned = others | {"renamed": "ours", "lines": "a\nc\n"}
     assert tree(pyplay) == pruned
@@ -270,7 +270,7 @@ def test_only_a_plan_that_asks_the_host_promises_a_removal(pyplay: CommandLine) 
     listed = pyplay("plan", "site.yml").out
     assert "/made, may be removed" in listed
     assert "Orphans: 1 may be removed, but only with --prune." in listed
-    assert "Orphans: 1 to forget." in pyplay("plan", "site.yml", "--prune").out
+    assert "Orphans: 1 to leave in place." in pyplay("plan", "site.yml", "--prune").out
 
 
 @pytest.mark.slow

@@ -130,7 +130,6 @@ class _Search:
             if len(digits) == _SHA1_LENGTH:
                 names.add(text_blob(codec, digits))
         for sealed in (each for each in _MAY_BE_ENCRYPTED.findall(text) if len(each) % 4 == 0):
-            values, _ = codec.read_arguments(dumps([{"value": sealed}, ["value"]]).encode())
-            if not isinstance(values["value"], Unreadable):
-                names |= self._names_in(dumps(values["value"]))
+            if not isinstance(value := codec.decrypt(sealed), Unreadable):
+                names |= self._names_in(dumps(value))
         return names

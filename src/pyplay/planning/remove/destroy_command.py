@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError, StaleError
+from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import stale_reasons
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Basis, Plan
@@ -158,6 +159,7 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
         return 0
     with remover.as_run(stack, "destroy", removals):
         remover.carry_out(removals)
+    trim(remover.ledger, stack, remover.project.settings.undo_runs)
     code = conclude(remover, removals, "destroy")
     if not code and not remover.project.request.only:
         _drop_pending_handlers(remover, stack, {removal.claim.host for removal in removals})

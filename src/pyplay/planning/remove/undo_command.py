@@ -63,6 +63,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
         changes = RunUndo(ledger, run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         remover = Remover(project, console, ledger, changes.entry_after_undo)
         with lock_scopes(remover, changes.scopes, changes.claims_in, stack, "undo", takes=not request.check) as covered:
+            check_can_be_undone(ledger, ledger.document(RUN, run.name), is_last=False)  # it may have been trimmed
             removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
             remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}. Commands cannot be undone.")
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)

@@ -6,6 +6,7 @@ An *edit* is a dictionary with these keys:
 - `above` and `below`: the neighbouring lines, or None at the start or end of the file.
 - `at`: the index of the first new line.
 - `unended`: the old last line of the file. Only the first edit has this key, and only if that line had no newline.
+- `ended`: the same for a last line that had a newline, if the new text ends without one.
 """
 
 from pyplay.remote.module_utils import json_text
@@ -29,6 +30,8 @@ def between(before: str, after: str) -> list:
     ]
     if edits and before and not before.endswith("\n"):
         edits[0]["unended"] = old[-1]
+    elif edits and before and after and not after.endswith("\n"):
+        edits[0]["ended"] = old[-1]
     return edits
 
 
@@ -102,6 +105,8 @@ def revert(text: str, edits: list) -> object:
         limit = start
     if edits and lines and edits[0].get("unended") == lines[-1]:
         ends_with_newline = False
+    elif edits and lines and edits[0].get("ended") == lines[-1]:
+        ends_with_newline = True
     return "\n".join(lines) + ("\n" if lines and ends_with_newline else "")
 
 
