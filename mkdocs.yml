@@ -62,6 +62,7 @@ nav:
       - reference/plugins.md
       - reference/plugin-compatibility.md
       - reference/resources.md
+      - reference/removals.md
       - reference/ledger.md
       - reference/plan-format.md
       - reference/playset-file.md

@@ -129,7 +129,8 @@ def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site
     assert site.log() == ["r1", "r1", "r2", "r1", "r2", "r3"]
     assert site.paths() == ["all", "all/r3", "all/r3/app", "key3", "now"]
     assert "spread_from" in site.run(0, ("ledger", "show", f"localhost:path:{site.root}/key3"))
-    assert "replaced are gone" in site.run(0, ("undo", "--auto-approve", "last"), 5)
+    site.run(0, ("undo", "--auto-approve", "last"))
+    assert site.paths() == ["all", "all/r1", "all/r1/app", "all/r2", "all/r2/app", "key1", "key2", "now"]
 
 
 @pytest.mark.long

@@ -18,8 +18,8 @@ def states(pyplay):
     return row["states"]
 
 
-@pytest.mark.long
-def test_the_status_is_interrupted_until_the_destroy_is_repeated(pyplay):
+def interrupt_destroy(pyplay):
+    """Press Ctrl-C when the host has removed the file `conf`, and has not yet answered. Return the output."""
     removed, released = pyplay.root / "removed", pyplay.root / "released"
     hold = {"events": ["after_destroy"], "actions": [{"shell": f"touch {removed}; {shell_wait(released)}"}]}
     task = {"copy": {"dest": "conf", "content": ""}, "vars": {"pyplay_lifecycle": {"action_trigger": [hold]}}}
@@ -39,6 +39,18 @@ def test_the_status_is_interrupted_until_the_destroy_is_repeated(pyplay):
             output, _ = destroy.communicate(timeout=60)
         finally:
             released.touch()
-    assert "To finish it, repeat the command." in output
+    return output
+
+
+@pytest.mark.long
+def test_an_interrupted_destroy_can_be_undone(pyplay):
+    interrupt_destroy(pyplay)
+    assert not (pyplay.root / "conf").exists()
+    assert (pyplay("undo", "last", "--auto-approve").code, (pyplay.root / "conf").exists()) == (0, True)
+
+
+@pytest.mark.long
+def test_the_status_is_interrupted_until_the_destroy_is_repeated(pyplay):
+    assert "To finish it, repeat the command." in interrupt_destroy(pyplay)
     assert states(pyplay) == ["interrupted"]
     assert (pyplay(*DESTROY).code, states(pyplay)) == (0, ["reverted"])

@@ -66,3 +66,22 @@ def test_the_edits_of_a_third_party_module_are_undone_by_content(pyplay):
     assert "Pruned: 1 removed." in apply(pyplay, "--prune")
     done = pyplay(*UNDO)
     assert (done.code, tree(pyplay), (pyplay.root / "t/old").stat().st_mode) == (0, before, mode), done
+
+
+def test_a_replacement_is_undone_unless_the_old_file_is_lost(pyplay):
+    def replace(name, content):
+        play(
+            pyplay,
+            {
+                "copy": {"dest": f"t/{name}", "content": content},
+                "vars": {"pyplay_lifecycle": {"create_before_destroy": True}},
+            },
+        )
+        return apply(pyplay)
+
+    replace("small", "x")
+    replace("large", "{{ 'x' * 2000000 }}")
+    assert (pyplay(*UNDO).code, tree(pyplay)) == (0, {"small": "x"})
+    replace("large", "{{ 'x' * 2000000 }}")
+    assert "cannot be undone: its content" in replace("new", "x")
+    assert (pyplay(*UNDO).code, tree(pyplay)) == (5, {"new": "x"})

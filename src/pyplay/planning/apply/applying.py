@@ -243,8 +243,8 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
         remover.print_line(
             f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
         )
-    has_removed = any(replacement.removes_first for replacement in replacing.started.values())
-    if has_removed or any(removal.changes for removal in due_removals):
+    removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
+    if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):
         update(remover.ledger, partial(_mark_irreversible, remover.ledger, run))
     if not due_removals:
         return code
@@ -258,7 +258,7 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
 def _mark_irreversible(ledger: Ledger, run: str) -> Transaction:
     """Return the ledger write that marks `run` as impossible to undo.
 
-    `undo` would remove the new resources, but could not bring back the old ones that they replaced.
+    `undo` would remove the new resources, but could not fully bring back the old ones that they replaced.
     """
     document = ledger.document(RUN, run)
     return Transaction(put=[replace(document, body={**document.body, "replaced": True})])

@@ -111,7 +111,6 @@ class Removal:
     loss: str = ""
     returns: bool = False
     is_refused: bool = False
-    cause: str = ""
 
     @property
     def key(self) -> Key:

@@ -157,6 +157,8 @@ class Renewals:
         self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
         self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
         self._renewed: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
+        # By scope, the claims that keep their records. Those that the run has pruned stay among them, for its undo.
+        self._not_renewed: defaultdict[str, set[int]] = defaultdict(set)
 
     def add(self, task: Task, result: TaskResult) -> None:
         """Collect the reads and claims of `result`."""
@@ -219,14 +221,16 @@ class Renewals:
             return records, {}
         with_record = {order for record in records for order in record["claims"]}
         renewed = defaultdict[str, list[int]](list)
-        not_renewed = set[int]()
+        not_renewed = self._not_renewed[scope]
         for entry in self._ledger.entries(scope).values():
+            not_renewed.update(claim.order for claim in entry.ended)
             has_unasked_groups = _has_unasked_groups(entry)
             for claim in entry.claims:
                 was_asked_for = hash((entry.key, claim.claimant)) in self._renewed[scope]
                 needs_older_record = has_unasked_groups and claim.order in with_record
                 if was_asked_for and not needs_older_record:
                     renewed[claim.host].append(claim.order)
+                    not_renewed.discard(claim.order)
                 else:
                     not_renewed.add(claim.order)
         return restricted_to(records, not_renewed), renewed

@@ -66,7 +66,7 @@ def _last_run(runs: Sequence[Document]) -> Sequence[Document]:
     """Return the one run that `last` stands for, or none if there are no `runs`."""
     if len(runs) > 1:
         previous, last = runs[-2:]
-        # An apply that replaces resources records their removal as a prune. Neither of its two runs can be undone.
+        # Before release 0.5, the prune of replaced resources did not name its apply.
         if previous.body.get("replaced") and last.body["operation"] == "prune":
             return [previous]
     return runs[-1:]
