@@ -56,11 +56,7 @@ class ReadLog:
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`, and add what it reads to `part`, also if it raises."""
-        token = READS.set(self.parts.setdefault(part, set()))
-        try:
-            return function(*args)
-        finally:
-            READS.reset(token)
+        return logged_in(self.parts.setdefault(part, set()), function, *args)
 
 
 LOG: ContextVar[ReadLog | None] = ContextVar("read_log", default=None)
@@ -72,6 +68,20 @@ def logged(part: Part, function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`, which evaluates `part`."""
     log = LOG.get()
     return function(*args) if log is None else log.evaluate(part, function, *args)
+
+
+def logged_in(reads: set[Read], function: Callable[..., T], *args: Any) -> T:
+    """Return `function(*args)`, and add what it reads to `reads` instead of the current part."""
+    token = READS.set(reads)
+    try:
+        return function(*args)
+    finally:
+        READS.reset(token)
+
+
+def unlogged(function: Callable[..., T], *args: Any) -> T:
+    """Return `function(*args)`, which only words a message. What it looks at decides nothing."""
+    return logged_in(set(), function, *args)
 
 
 def forget(part: Part) -> None:

@@ -14,6 +14,7 @@ from pyplay.diagnostics.errors import AuthorError, TemplateError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.diagnostic_text import source_line
+from pyplay.source.read_log import unlogged
 from pyplay.source.vault import Secret
 from pyplay.startup.dataclass import replace
 from pyplay.templating.compiler.codegen import parse_expression
@@ -57,16 +58,20 @@ def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None
         return undefined.error
     if undefined.error is not None:
         return template_error(undefined.error, text or (origin.path if origin else ""), origin, templar)
-    if undefined.owner is missing:  # a variable, not an attribute or key of another value
-        code, candidates = "undefined-variable", templar.scope.names()
-    else:
-        code, candidates = "undefined-attribute", _members(undefined.owner)
-    hint = did_you_mean(name, sorted({str(key) for key in candidates})) if name else ""
-    if not hint and _lacks_facts(undefined, templar):
-        hint = "no facts have been gathered for this host: enable gather_facts, or run the setup module"
+    code = "undefined-variable" if undefined.owner is missing else "undefined-attribute"
+    hint = unlogged(_undefined_hint, undefined, templar)
     origin, length = _locate_name(origin, text, name)
     notes = (f"used at {used}",) if used and undefined.origin and used != undefined.origin else ()
     return UndefinedError([Diagnostic(code, undefined.message, origin, length=length, help=hint, notes=notes)])
+
+
+def _undefined_hint(undefined: Undefined, templar: Renderer) -> str:
+    """Return a hint for a variable, attribute or key that is missing, or ""."""
+    candidates = templar.scope.names() if undefined.owner is missing else _members(undefined.owner)
+    hint = did_you_mean(undefined.name, sorted({str(key) for key in candidates})) if undefined.name else ""
+    if not hint and _lacks_facts(undefined, templar):
+        return "no facts have been gathered for this host: enable gather_facts, or run the setup module"
+    return hint
 
 
 def _lacks_facts(undefined: Undefined, templar: Renderer) -> bool:

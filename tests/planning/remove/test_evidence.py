@@ -250,3 +250,20 @@ def test_hosts_that_run_and_skip_a_looped_include_are_judged_apart(pyplay):
     apply(pyplay, "-iruns,skips")
     pyplay.write({"inner.yml": json.dumps([copy("{{ item }}")]), "group_vars/all.yml": "wanted: false"})
     check(judged(pyplay, "-iruns,skips"), {"runs": "may manage it", "skips": NOT_ASKED_FOR})
+
+
+@pytest.mark.long
+def test_the_hint_of_an_error_that_is_not_shown_reads_nothing(pyplay):
+    lists = {"plain": "grants", "key": "app.grants", "view": "vars.grants", "host": "hostvars.a.grants"}
+    tasks = [copy(name, loop=f"{{{{ {value} }}}}", when=f"{value} is defined") for name, value in lists.items()]
+    tasks += [
+        copy("items", with_items="{{ grants }}", when="grants is defined"),
+        copy("text", loop="{{ (lookup('template', 'grants.j2') | default('')).split() }}", when="grants is defined"),
+        {"set_fact": {"last": "{{ item }}"}, "loop": "{{ grants }}", "when": "grants is defined"},
+        copy("derived", when="last is defined"),
+    ]
+    write(pyplay, {"tasks": tasks})
+    pyplay.write({"group_vars/all.yml": "{grants: [ann], app: {grants: [ann]}}", "grants.j2": "- {{ grants[0] }}"})
+    apply(pyplay, "-ia,")
+    pyplay.write({"group_vars/all.yml": "app: {}"})
+    check(judged(pyplay, "-ia,"), dict.fromkeys([*lists, "items", "text", "derived"], NOT_ASKED_FOR))
