@@ -6,6 +6,8 @@ import asyncio
 import json
 from typing import Any
 
+import asyncssh
+import pytest
 from hosts import drive, embedded
 
 SITE = """
@@ -45,3 +47,41 @@ def test_probes_know_of_earlier_items_and_of_other_names(pyplay: Any) -> None:
             await asyncio.to_thread(check, pyplay)
 
     drive(with_host(), 120)
+
+
+@pytest.mark.long
+def test_no_destroy_action_is_sent_once_the_host_key_has_changed(pyplay: Any) -> None:
+    actions = [
+        {"shell": "touch ~/waiting; while [ -e ~/waiting ]; do sleep 0.1; done"},
+        {"shell": "touch ~/sent-module"},
+        {"raw": "touch ~/sent-raw"},
+        {"shell": "touch ~/sent-delegated", "delegate_to": "alias"},
+    ]
+    rules = {"action_trigger": [{"events": ["before_destroy"], "on_failure": "continue", "actions": actions}]}
+    task = {"copy": {"dest": "~/conf", "content": "x"}, "lifecycle": rules}
+    unchecked = {
+        "ansible_host_key_checking": False,
+        "ansible_ssh_common_args": "-F none -o UserKnownHostsFile=/dev/null",
+    }
+    words = "-ifleet/inventory.ini", "-ialias.ini", "site.yml", "--auto-approve", "-e", json.dumps(unchecked)
+
+    async def with_host() -> None:
+        async with embedded(pyplay.root) as (fleet, _):
+            (host,) = fleet.hosts
+            pyplay.write({
+                "site.yml": json.dumps([{"hosts": "e1", "gather_facts": False, "tasks": [task]}]),
+                "alias.ini": f"[demo]\nalias ansible_host=127.0.0.1 ansible_port={host.port}\n",
+            })  # fmt: skip
+            assert (await asyncio.to_thread(pyplay, "apply", *words)).code == 0
+            destroy = asyncio.ensure_future(asyncio.to_thread(pyplay, "destroy", *words))
+            while not (host.home / "waiting").exists() and not destroy.done():
+                await asyncio.wait([destroy], timeout=0.05)
+            host.server.update(server_host_keys=[asyncssh.generate_private_key("ssh-ed25519")])
+            for connection in host.connections:
+                connection.abort()
+            (host.home / "waiting").unlink()
+            done = await destroy
+            assert list(host.home.glob("sent-*")) == []
+            assert (done.code, "its host key has changed" in done.out, (host.home / "conf").exists()) == (2, True, True)
+
+    drive(with_host(), 240)

@@ -23,6 +23,9 @@ class Gate:
     def before_call(self, module: BuiltModule, destination: Destination, args: ModuleOptions) -> None:
         """Inspect a call before any connection is made for it."""
 
+    def check_connection(self, destination: Destination, connection: object) -> None:
+        """Inspect the open connection over which a call or a raw command is about to be sent."""
+
     async def hold(self) -> None:
         """Wait until a call that is ready may be sent."""
 

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from contextlib import AbstractAsyncContextManager, AbstractContextManager
 
     from pyplay.actions.base import Action, ActionCall
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.connection.base import BecomeOptions, Connection, ConnectionOptions
     from pyplay.content.collection_finder import ResolvedPlugin
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
@@ -144,6 +144,7 @@ class TaskRemote:
         async with self._login_for_call(destination) as effect:
             gate.before_call(module, destination, args)
             runner = await self._access.connections.runner(destination, self._request.owner)
+            gate.check_connection(destination, runner.connection)
             await self._close_blocking_runners(module.name, args, destination)
             internal = internal_arguments(module.name, self._request, self._context, destination, check_mode=check_mode)
             module_args = arguments_for_host(module, args, internal, self._request, self._resolver.open_files)
@@ -229,8 +230,13 @@ class TaskRemote:
 
     async def reach(self) -> Peer:
         """Connect without sending a call, and return the peer. Raises HostUnreachable."""
-        options = (await self._resolver.resolve()).connection
-        return Peer(options, host_key_of(await self._access.connections.connection(options, self._request.owner)))
+        destination = await self._resolver.resolve()
+        return Peer(destination.connection, host_key_of(await self._connect(destination)))
+
+    async def _connect(self, destination: Destination) -> Connection:
+        connection = await self._access.connections.connection(destination.connection, self._request.owner)
+        self._request.gate.check_connection(destination, connection)
+        return connection
 
     async def start_runner(self) -> None:
         """Make the host ready for a call, without sending one. Raises HostUnreachable, BecomeError, RunnerError."""
@@ -349,7 +355,7 @@ class TaskRemote:
         destination = await self._resolver.resolve()
         self._check_lost()
         async with self._login_for_call(destination):
-            connection = await self._access.connections.connection(destination.connection, self._request.owner)
+            connection = await self._connect(destination)
             await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
             learn_url_logins(self._secrets, command)
             self._access.before_call()

@@ -10,9 +10,9 @@ lead to another machine by now. So `DirectAccess` has the machine identified bef
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
-from pyplay.connection.peer import Peer, host_key_of
+from pyplay.connection.peer import HostKey, host_key_of
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.result import CallResult
     from pyplay.source.shapes import Result, Variables
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.remote import TaskRemote
@@ -109,30 +110,29 @@ class _DirectTask(TaskHooks):
 
 
 class _DirectGate(Gate):
-    """Treats a host as unreachable if its host key is no longer that of `peer`, or a call takes more than `seconds`.
+    """Treats a host as unreachable if its host key has changed, or a call takes more than `seconds`.
 
+    `host_keys` collects the key that each address has shown first, which is when its machine was identified.
     The time limit is needed because direct calls have no task on which the user could set `timeout`.
     """
 
-    def __init__(self, host: str, seconds: float, peer: Peer | None) -> None:
-        self._host, self._seconds, self._peer = host, seconds, peer
+    def __init__(self, host: str, seconds: float | None, host_keys: dict[str, HostKey | None]) -> None:
+        self._host, self._seconds, self._host_keys = host, seconds, host_keys
+
+    def check_connection(self, destination: Destination, connection: object) -> None:
+        key = host_key_of(connection)
+        if self._host_keys.setdefault(anchor_of(destination.connection), key) != key:
+            raise HostUnreachable(self._host, self._host, "its host key has changed since it was identified")
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
-        if self._peer is not None and host_key_of(runner.connection) != self._peer.key:
-            raise HostUnreachable(self._host, self._host, "its host key has changed since it was identified")
+        if self._seconds is None:
+            return await runner.run(call)
         try:
             async with asyncio.timeout(self._seconds):
                 return await runner.run(call)
         except TimeoutError:
             reason = f"no answer within {self._seconds:g} s; set task_timeout to change this limit"
             raise HostUnreachable(self._host, self._host, reason) from None
-
-
-class _Identified(NamedTuple):
-    """Where a route has led: the other end of the connection, and the identity of the machine there."""
-
-    peer: Peer
-    identity: Mapping[str, Any]
 
 
 class DirectAccess:
@@ -147,7 +147,8 @@ class DirectAccess:
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
         self._context, self._host, self._machine = context, host, machine
-        self._identified: dict[str, _Identified] = {}  # by route
+        self._identified: dict[str, Mapping[str, Any]] = {}  # by route
+        self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -167,31 +168,36 @@ class DirectAccess:
         Later calls over `route` raise HostUnreachable if another machine would get them.
         """
         if dumps(route) not in self._identified:
-            remote = self._remote(self._task, route, None, check_mode=True)
-            # This call reads no resources. Its answer only carries the machine id and host key.
-            finding = await examine(remote, *observing_call(()), Terms(identify=True))
-            identity = finding.machine or machine_identity_of(remote.peer, {})
-            self._identified[dumps(route)] = _Identified(remote.peer, identity)
-        return self._identified[dumps(route)].identity
+            self._identified[dumps(route)] = await self._identity_of(self._machine, route)
+        return self._identified[dumps(route)]
+
+    async def _identity_of(self, machine: str, route: JsonObject) -> Mapping[str, Any]:
+        remote = self._remote(self._task, route, check_mode=True, target=machine)
+        # This call reads no resources. Its answer only carries the machine id and host key.
+        finding = await examine(remote, *observing_call(()), Terms(identify=True))
+        return finding.machine or machine_identity_of(remote.peer, {})
 
     def __call__(self, route: JsonObject, *, check_mode: bool = False) -> Remote:
         """Return a Remote that uses the connection variables in `route`."""
-        return self._remote(self._task, route, self._identified[dumps(route)].peer, check_mode=check_mode)
+        return self._identified_remote(self._task, route, check_mode=check_mode)
 
     def again(self, route: JsonObject, recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
         """Return the Remote and the module arguments that repeat a call with the `recorded` arguments."""
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
-        return self._remote(task, route, self._identified[dumps(route)].peer, check_mode=check_mode), args
+        return self._identified_remote(task, route, check_mode=check_mode), args
 
     def probing(self, route: JsonObject, environment: Sequence[Any] = ()) -> TaskRemote:
         """Return a Remote for check-mode calls that send nothing from the ledger, and so need no `identify`."""
-        return self._remote(replace(self._task, environment=tuple(environment)), route, None, check_mode=True)
+        return self._remote(replace(self._task, environment=tuple(environment)), route, check_mode=True)
 
-    def _remote(
-        self, task: Task, route: JsonObject, peer: Peer | None, *, check_mode: bool, target: str = ""
-    ) -> TaskRemote:
-        """Return a Remote for `target`, by default the machine. With `peer`, it insists on that peer's host key."""
+    def _identified_remote(self, task: Task, route: JsonObject, *, check_mode: bool) -> TaskRemote:
+        if dumps(route) not in self._identified:
+            raise KeyError(dumps(route))
+        return self._remote(task, route, check_mode=check_mode)
+
+    def _remote(self, task: Task, route: JsonObject, *, check_mode: bool, target: str = "") -> TaskRemote:
+        """Return a Remote for `target`, by default the machine."""
         play = self._context.plays[self._task.play_id]
         remote_request = RemoteRequest(
             owner=self._host,
@@ -203,13 +209,13 @@ class DirectAccess:
             check_mode=check_mode,
             diff=False,
             private=True,  # recorded arguments may be secret, and must not reach the host's syslog
-            gate=_DirectGate(self._host, self._call_seconds, peer),
+            gate=_DirectGate(self._host, self._call_seconds, self._host_keys),
         )
         return cast("TaskRemote", self._context.remote(remote_request))
 
     async def _is_same_delegate(self, action: JsonObject, ledger: Ledger) -> bool:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
-        remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
+        remote = self._remote(self._task, action["route"], check_mode=True, target=action["delegate"])
         connection, _become = await remote.route()
         recorded_route = action["dialled"]  # a digest of the address and the way to it
         current_route = anchor_of(connection)
@@ -225,7 +231,7 @@ class DirectAccess:
 
     async def _is_same_owner(self, key: Key, claim: Claim, ledger: Ledger) -> bool:
         """Whether the name of the machine that has reported the resource `key` still leads to that machine."""
-        identity = await DirectAccess(self._context, self._task, self._host, claim.machine).identify(claim.route)
+        identity = await self._identity_of(claim.machine, claim.route)
         return may_use(ledger.document(MACHINE, claim.machine).body, identity, key, claim)
 
     async def act(self, action: JsonObject, ledger: Ledger) -> str:
@@ -261,7 +267,8 @@ class DirectAccess:
             delegate_to=None if target == self._host else target,
             no_log=True,
         )
-        ended = await TaskRun(self._context, task, self._host).run_item(as_options(action["route"]))
+        gate = _DirectGate(target, None, self._host_keys)  # the task has its own `timeout`
+        ended = await TaskRun(self._context, task, self._host).run_item(as_options(action["route"]), gate)
         if not ended.result.get("failed") and not ended.result.get("unreachable"):
             return ""
         detail = "" if action["private"] else f": {str(ended.result.get('msg'))[:_MAX_REASON_LENGTH]}"
