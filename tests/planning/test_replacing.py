@@ -341,3 +341,44 @@ def test_undoing_an_update_runs_no_action_on_destroy(site: Site) -> None:
     site.run(2)
     site.run(0, ("undo", "--auto-approve", "last"))
     assert (site.paths(), site.log()) == (["old"], ["new"])
+
+
+SPOOL = """
+import os
+from ansible.module_utils.basic import AnsibleModule
+module = AnsibleModule({"path": {}}, supports_check_mode=True)
+path, state = module.params["path"], {"type": "directory"}
+is_new = not os.path.isdir(path)
+if is_new and not module.check_mode:
+    os.mkdir(path)
+queue = {"kind": "queue", "id": "jobs", "change": "none", "before": {"size": 1}, "after": {"size": 1}}
+change = {"change": "create", "before": None} if is_new else {"change": "none", "before": state}
+module.exit_json(changed=is_new, resources=[queue, {"kind": "path", "id": path, "after": state, **change}])
+"""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("watched", "words", "rules", "seen"),
+    [
+        ("{{ v }}", (), {}, "spool2"),
+        ("{{ said.stdout }}", (), {}, "spool2"),
+        ("{{ said.rc }}", (), {}, "spool2"),
+        ("x", ("--replace=Spool",), {}, "spool2"),
+        ("{{ v }}", (), FIRST, "spool1 spool2"),
+    ],
+    ids=["certain", "fires", "does not fire", "requested", "create first"],
+)
+def test_a_trigger_does_not_move_the_removal_of_a_renamed_resource(site: Site, watched, words, rules, seen) -> None:
+    site.pyplay.write({"library/spool.py": SPOOL})
+    site.write(
+        {"command": "echo {{ v }}", "register": "said", "when": "said" in watched},
+        file("schema", watched),
+        task("Spool", "spool", {"path": "{{ d }}/spool{{ v }}"}, {"replace_triggered_by": ["schema"], **rules}),
+        {"shell": "cd {{ d }}; echo spool? > ../log"},
+    )
+    site.run(1)
+    said = site.run(2, (*APPLY, *words))
+    assert (site.log(), site.paths()) == ([seen], ["schema", "spool2"]), said
+    assert f"{'+/-' if rules else '-/+'} path spool2" in said
+    assert "1 to replace" in said

@@ -274,7 +274,8 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
     for host, step, replacement in plan.replacements:
         has_started = (host, stable_address(step.address), step.item) in replacing.started
         if not has_started and replacing.history.has_fired(host, replacement.watches):
-            due = (resource for resource in step.managed if resource.id in replacement.resources)
+            triggered = replacement.reapplied or replacement.resources
+            due = (resource for resource in step.managed if resource.id in triggered)
             missed.update(key_of(host, step, resource) for resource in due)
     for scope in {key.scope for key in missed}:
         update(ledger, partial(_taint_batch, ledger, scope, missed))

@@ -34,7 +34,9 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
     if replacement.watches and not ledger_view.lifecycle.history.has_fired(
         item.host, replacement.watches, exact=is_same_address
     ):
-        return None
+        if not replacement.renames:
+            return None
+        replacement = replace(replacement, forced=False, reapplied=frozenset())
     removed = None
     if replacement.removes_first and replacement.removals:
         from pyplay.planning.remove.removal_calls import remove_replaced  # noqa: PLC0415  # rarely needed

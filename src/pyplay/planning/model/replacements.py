@@ -44,6 +44,8 @@ class Replacement:
         watches: The changes that trigger the replacement.
         removals: Everything that is removed, in order. An apply removes nothing else for this step.
         notes: Messages that say why the replacement happens, and what is left in place.
+        reapplied: If a forced replacement that removes nothing meets a change of name in one step, the resources of
+            the former. `forced`, `sure` and `watches` are then about those, and the rest is about the change of name.
     """
 
     resources: frozenset[ResourceId] = frozenset()
@@ -53,6 +55,17 @@ class Replacement:
     watches: tuple[Watch, ...] = ()
     removals: tuple[Removal, ...] = ()
     notes: tuple[str, ...] = ()
+    reapplied: frozenset[ResourceId] = frozenset()
+
+    @property
+    def renames(self) -> bool:
+        """Whether the removed resources have other identities than `resources`."""
+        return not self.forced or bool(self.reapplied)
+
+    @property
+    def surely_removes(self) -> bool:
+        """Whether the removals are certain. Those of a change of name wait for no trigger."""
+        return self.sure or self.renames
 
     @property
     def actions(self) -> int:

@@ -180,9 +180,11 @@ class Step:
         if resource.id in self.recreated:
             return Change.CREATE
         replacement = self.replacement
+        if replacement is not None and replacement.sure and resource.id in replacement.reapplied:
+            return Change.UPDATE
         if replacement is None or resource.id not in replacement.resources:
             return resource.change
-        return replacement.change if replacement.sure or replacement.removes_first else resource.change
+        return replacement.change if replacement.surely_removes or replacement.removes_first else resource.change
 
     @property
     def is_work(self) -> bool:
@@ -319,5 +321,5 @@ class Plan:
             bool(self.undecided_plays)
             or self.orphans.has_work
             or any(step.is_work for host in planned for step in host.steps)
-            or any(replacement.sure and replacement.removals for _, _, replacement in self.replacements)
+            or any(replacement.surely_removes and replacement.removals for _, _, replacement in self.replacements)
         )

@@ -60,6 +60,7 @@ class PlannedLifecycle:
         planned: Callable[[], Step | None],
     ) -> None:
         self._probe, self._recorder, self._item = probe, probe.recorder, probe.recorder.item
+        self._task = self._item.task  # the play knows only this object, which the item may replace with a copy
         self._conditions, self._planned = conditions, planned
         self._rules = ItemRules(probe.recorder, action_run, replaces=True)
         self._triggered: Replacement | None = None  # the replacement that `replace_triggered_by` requests
@@ -76,7 +77,7 @@ class PlannedLifecycle:
             from pyplay.planning.lifecycle.watching import triggered_replacement  # noqa: PLC0415
 
             self._triggered = await item.context.evaluator.run(
-                triggered_replacement, item.templar(), item.task, item.play, item.host, ledger_view.lifecycle
+                triggered_replacement, item.templar(), self._task, item.play, item.host, ledger_view.lifecycle
             )
             self._rules.is_renewed = bool(self._triggered and self._triggered.sure)
         return await proceed(attempts)

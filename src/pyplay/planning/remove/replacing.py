@@ -149,15 +149,15 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
                 runs_actions=not step.lifecycle.get(CREATE_FIRST),
             )
             # A file in a replaced directory has no removal of its own. It relies on that of the directory.
-            inside_another = replacement.forced and replacement.removes_first and not replacement.removals
+            inside_another = not replacement.renames and replacement.removes_first and not replacement.removals
             if inside_another and not removed_ids.issuperset(replacement.resources):
                 replacement = downgrade_to_reapply(replacement, "it is removed only together with its parent")
             objections = list(_check_replacement(step, replacement, rules))
-            if objections and not replacement.sure:  # one that may never be triggered does not fail the plan
+            if objections and not replacement.surely_removes:  # one that may never be triggered does not fail the plan
                 replacement = downgrade_to_reapply(replacement, f"it is protected by {PREVENT_DESTROY}")
                 objections = []
             errors += objections
-            if replacement.sure:
+            if replacement.surely_removes:
                 removed_ids.update(removal.key.id for removal in replacement.removals)
             steps[number] = replace(step, replacement=replacement)
         hosts[name] = replace(host, steps=tuple(steps))
@@ -174,13 +174,13 @@ def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal]
     removals = [probed[removal.key] for removal in replacement.removals]
     removals = with_actions(removals) if runs_actions else removals
     blocked = [removal for removal in removals if not removal.changes and not removal.gone]
-    if replacement.forced and replacement.removes_first and blocked:
+    if not replacement.renames and replacement.removes_first and blocked:
         return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
     if stuck := [removal for removal in blocked if removal.disposition is not Disposition.FORGET]:
         notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
-        resources = replacement.resources if replacement.forced else frozenset[ResourceId]()
+        resources = frozenset[ResourceId]() if replacement.renames else replacement.resources
         return replace(replacement, resources=resources, change=Change.UPDATE, removals=(), notes=notes)
-    if removals and not replacement.forced and not any(removal.changes for removal in removals):
+    if removals and replacement.renames and not any(removal.changes for removal in removals):
         replacement = replace(replacement, resources=frozenset())  # no old one is removed, so the new ones replace none
     return replace(replacement, removals=tuple(removals))
 

@@ -50,4 +50,7 @@ def _combine(forced: Replacement | None, successor: Replacement | None) -> Repla
     """Combine a step's forced replacement with the replacement of its earlier, differently named resource."""
     if forced is None or successor is None:
         return forced or successor
-    return replace(forced, removals=successor.removals, notes=(*forced.notes, *successor.notes))
+    notes = (*forced.notes, *successor.notes)
+    return replace(
+        successor, reapplied=forced.resources, forced=True, sure=forced.sure, watches=forced.watches, notes=notes
+    )

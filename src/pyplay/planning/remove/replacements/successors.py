@@ -89,7 +89,8 @@ class Successors:
             change = Change.CREATE_THEN_REMOVE
         else:
             change = Change.REPLACE
-        successors = [resource.id for resource in new] if removed else []
+        removed_kinds = {orphan.key.kind for orphan in removed}
+        successors = [resource.id for resource in new if resource.id.kind in removed_kinds]
         return Replacement(resources=frozenset(successors), change=change, removals=own_removals, notes=tuple(notes))
 
     def _reason_to_remove_last(self, number: int, removals: Sequence[Removal], dependents: Sequence[Removal]) -> str:
