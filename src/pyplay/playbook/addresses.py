@@ -16,10 +16,13 @@ from __future__ import annotations
 
 import os
 import re
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
+
+if TYPE_CHECKING:
+    from collections.abc import Container
 
 SEPARATOR = " > "
 _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
@@ -58,6 +61,11 @@ def file_step(path: str, directory: str) -> str:
     return os.path.relpath(path, directory) if inside.startswith(os.sep) else inside
 
 
+def key_field(item: Container[Any]) -> str:
+    """Return the name of the field that holds the key of the mapping `item`, if it has one."""
+    return next((name for name in ("name", "key") if name in item), "item")
+
+
 def loop_key(label: Any, directory: str = "") -> str:
     """Return the `[key]` suffix of a loop item's address.
 
@@ -69,7 +77,7 @@ def loop_key(label: Any, directory: str = "") -> str:
     contain secrets, which could be guessed from a digest.
     """
     if is_map(label):
-        label = next((label[name] for name in ("name", "key", "item") if name in label), None)
+        label = label.get(key_field(label))
     key = str(label) if isinstance(label, str | int | float) else ""
     if directory:
         key = key.removeprefix(directory + os.sep)

@@ -17,9 +17,11 @@ from pyplay.source import limits
 from pyplay.source.prefixes import short_name
 from pyplay.source.read_log import logged
 from pyplay.source.reads import is_data
+from pyplay.source.shapes import is_list
 from pyplay.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.arguments import sets_variables_from_mapping
+from pyplay.templating import field_reads
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.lazy import LazyMap
@@ -146,7 +148,7 @@ def _with_rendered_keys(item: Any, templar: Templar) -> Any:
 def _mapping_terms(raw: Any, templar: Templar) -> Any:
     """Render the terms of `with_dict`. Keys that the user wrote stay trusted, so that templates in them still work."""
     lazy = templar.render(raw)
-    terms = templar.resolve(lazy)
+    terms = templar.resolve_listing(lazy, field_reads.open_fields())
     return {key: terms[key] for key in lazy if key in terms} if isinstance(lazy, LazyMap) else terms
 
 
@@ -168,13 +170,16 @@ def _shadowing_warnings(loop_var: str, templar: Templar) -> list[str]:
 
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    raw_terms = task.loop
-    resolve = templar.resolve_defined if _skips_undefined(str(task.loop_with)) else templar.resolve
+    raw_terms, name = task.loop, str(task.loop_with)
+    fields = field_reads.open_fields() if short_name(name) in field_reads.LOOKUPS else None
+    resolve = templar.resolve_defined if _skips_undefined(name) else partial(templar.resolve_listing, fields=fields)
     terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
+    if fields:
+        field_reads.note_lookup_fields(fields, short_name(name), terms if is_list(terms) else [terms])
     if isinstance(raw_terms, list) and isinstance(terms, list):
         raws, values = cast("list[Any]", raw_terms), cast("list[Any]", terms)
         if len(raws) != len(values):
-            return templar.lookup(str(task.loop_with), values)
+            return templar.lookup(name, values)
         parsed_terms = [_parse_if_literal(raw, value) for raw, value in zip(raws, values, strict=False)]
         was_parsed = any(map(operator.is_not, parsed_terms, values))
     else:
@@ -183,7 +188,7 @@ def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any
     if was_parsed:
         warnings.append(_STRING_AS_LIST_WARNING.format(f"with_{task.loop_with}"))
         terms = parsed_terms
-    items = templar.lookup(str(task.loop_with), cast("list[Any]", terms) if isinstance(terms, list) else [terms])
+    items = templar.lookup(name, cast("list[Any]", terms) if isinstance(terms, list) else [terms])
     return [list(cast("tuple[Any, ...]", item)) if isinstance(item, tuple) else item for item in items]
 
 
@@ -204,7 +209,7 @@ def _parse_if_literal(raw: Any, value: Any) -> Any:
 
 
 def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    items = templar.resolve(task.loop)
+    items = templar.resolve_listing(task.loop, field_reads.open_fields())
     if isinstance(items, (list, tuple, Placeholder)):
         return list(cast("Any", items))  # during planning, this raises for a list that is not known yet
     parsed = _parse_literal(items) if isinstance(items, str) else None

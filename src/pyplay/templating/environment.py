@@ -30,7 +30,7 @@ from pyplay.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, em
 from pyplay.templating.compiler.lexer import TemplateLexer
 from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import ScopeContext, ScopedTemplate, globals_of
-from pyplay.templating.lazy import LazyMap
+from pyplay.templating.lazy import RAW_MAP, LazyMap
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.memo import Memo, note_impure
 from pyplay.templating.omit import OMIT
@@ -130,7 +130,8 @@ class JinjaEnvironment(SandboxedEnvironment):
         """Return `obj.attribute`. As in Jinja, a Python attribute is tried first, then a key."""
         if (type(obj) is LazyMap or type(obj) is dict) and attribute not in _DICT_ATTRIBUTES:
             mapping = cast("dict[Any, Any]", obj)
-            return mapping[attribute] if attribute in mapping else self.undefined(obj=obj, name=attribute)
+            is_present = RAW_MAP.__contains__(mapping, attribute)
+            return mapping[attribute] if is_present else self.undefined(obj=obj, name=attribute)
         return self._item(obj, attribute) if is_hidden(cast("Any", obj), attribute) else super().getattr(obj, attribute)
 
     def getitem(self, obj: Any, argument: Any) -> Any:

@@ -33,12 +33,13 @@ from pyplay.templating.scope import MISSING, OverlayScope, SelfReference, unwrap
 from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, deferred_error
-from pyplay.templating.values import UnstorableError, defined_members, finish
+from pyplay.templating.values import UnstorableError, cache_for, defined_members, finish
 from pyplay.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from pyplay.source.read_log import Fields
     from pyplay.source.shapes import Variables
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.rendering import Renderer
@@ -97,6 +98,18 @@ class Templar:
         except jinja2.TemplateError as error:
             text = "" if isinstance(value, jinja2.Undefined) else str(value)
             raise errors.template_error(error, text, origin_of(value), self) from error
+
+    def resolve_listing(self, value: object, fields: Fields | None) -> Any:
+        """Like `resolve`, but set the reads of the values of mappings aside in `fields`. See `field_reads`."""
+        if fields is None:
+            return self.resolve(value)
+        try:
+            lazy = (
+                self._render_template(value) if type(value) is Trusted and has_template(value) else self.render(value)
+            )
+            return finish(lazy, cache_for(fields))
+        except jinja2.TemplateError as error:
+            self._raise_error(error, value if isinstance(value, str) else "")
 
     def resolve_with(self, render: Callable[[Renderer], Any], template: str) -> Any:
         """Like `resolve(template)`, but call `render` in place of the template's own code."""

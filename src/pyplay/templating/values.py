@@ -20,8 +20,10 @@ import jinja2
 from markupsafe import Markup
 
 from pyplay.source import limits
+from pyplay.source.read_log import READS
 from pyplay.source.text import Computed, TemplateKey, Trusted
 from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
+from pyplay.templating.field_reads import set_aside
 from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
@@ -33,6 +35,8 @@ from pyplay.templating.vault_values import DecryptedText, Undecryptable
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+    from pyplay.source.read_log import Fields
+
     ConversionCache = dict[int, tuple[Any, Any]]
     Converter = Callable[[Any, ConversionCache | None], Any]
 
@@ -43,6 +47,8 @@ MET_UNDEFINED = -1
 """A key that `plain` adds to the cache when it meets an undefined member."""
 _FOR_TEXT = -2
 """A cache key that makes `finish` keep the pairs of `groupby` as tuples, which is how ansible-core prints them."""
+_FIELDS = -3
+"""The cache key of `cache_for`."""
 _FEW_PIECES = 1 << 20  # allowed however low the limit on characters is
 _VIEWS = (Iterator, range, KeysView, ValuesView, AbstractSet)
 
@@ -52,6 +58,11 @@ class UnstorableError(jinja2.TemplateRuntimeError):
 
     def __init__(self, value: object) -> None:
         super().__init__(f"the result is a {type(value).__name__}, which cannot be stored in a variable")
+
+
+def cache_for(fields: Fields | None) -> ConversionCache:
+    """Return an empty cache. With it, a conversion sets the reads of fields aside in `fields`; see `field_reads`."""
+    return {} if fields is None else {_FIELDS: (None, fields)}
 
 
 def plain(value: Any, cache: ConversionCache | None = None) -> Any:
@@ -130,6 +141,13 @@ def _convert_items(value: dict[Any, Any], convert: Converter, cache: ConversionC
     if len(value) == 0:  # this also makes the variables that a plugin hands back list their names
         return []
     raws = list(RAW_MAP.values(value))  # before rendering, because aliases are identified by their raw objects
+    if _FIELDS in cache:
+        _, fields = cache[_FIELDS]
+        pairs = [(key, set_aside(fields, key, value.__getitem__, key)) for key in list(RAW_MAP.keys(value))]
+        return [
+            (key, set_aside(fields, key, _convert_once, raw, member, convert, cache))
+            for raw, (key, member) in zip(raws, pairs, strict=True)
+        ]
     return [
         (key, member if type(member) in ATOMS else _convert_once(raw, member, convert, cache))
         for raw, (key, member) in zip(raws, value.items(), strict=True)
@@ -157,9 +175,12 @@ def _convert_once(raw: Any, member: Any, convert: Converter, cache: ConversionCa
         raw = member  # two aliases of one YAML value have separate identities
     cached = cache.get(id(raw))  # pyright: ignore[reportUnknownArgumentType]  # any container
     if cached is not None:
-        return cached[1]
+        (_, first_reads), converted = cached
+        if _FIELDS in cache and (reads := READS.get()) is not None:  # an alias may be in another field
+            reads |= first_reads
+        return converted
     converted = convert(member, cache)
-    cache[id(raw)] = raw, converted  # pyright: ignore[reportUnknownArgumentType]  # kept alive, so that its id is not reused
+    cache[id(raw)] = (raw, READS.get()), converted  # pyright: ignore[reportUnknownArgumentType]  # kept alive, so that its id is not reused
     return converted
 
 

@@ -267,3 +267,82 @@ def test_the_hint_of_an_error_that_is_not_shown_reads_nothing(pyplay):
     apply(pyplay, "-ia,")
     pyplay.write({"group_vars/all.yml": "app: {}"})
     check(judged(pyplay, "-ia,"), dict.fromkeys([*lists, "items", "text", "derived"], NOT_ASKED_FOR))
+
+
+def keyed(name, key="item.name", **keywords):
+    """Return a task that writes the file `NAME-KEY` for each item, with the whole item as its content."""
+    return keywords | {
+        "name": name,
+        "copy": {"dest": f"{{{{ playbook_dir }}}}/t/{name}-{{{{ {key} }}}}", "content": "{{ item | to_json }}"},
+    }
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("state", ["ansible_facts.hostname", "probe.stat.exists", "lookup('pipe', 'echo x')"])
+def test_state_that_only_fills_an_item_keeps_no_other(pyplay, state):
+    def project(*names):
+        value = f"is {{{{ {state} }}}}"
+        rows = [{"name": name, "text": value, "deep": {"lines": [value]}, "on": True, "subs": [1]} for name in names]
+        flags = [{"name": name, "text": value, "on": name in names} for name in "ab"]
+        filters = {
+            "plain": "", "default": "| default([])", "added": "+ []", "selected": "| selectattr('on') | list",
+            "sorted": "| flatten | sort(attribute='name')", "united": "| union([]) | unique",
+            "mapped": "| map('combine', {'x': 1})",
+        }  # fmt: skip
+        tasks = [keyed(name, loop=f"{{{{ rows {text} }}}}") for name, text in filters.items()]
+        tasks += [
+            keyed("inline", loop=rows),
+            keyed("items", with_items="{{ rows }}"),
+            keyed("names", "item", loop="{{ rows | map(attribute='name') }}"),
+            keyed("subs", "item.0.name", with_subelements=["{{ rows }}", "subs"]),
+            keyed("pairs", "item.0.name", loop="{{ rows | subelements('subs') }}"),
+            keyed("dict", "item.key", with_dict="{{ table }}"),
+            keyed("entries", "item.key", loop="{{ table | combine({}) | dict2items }}"),
+            keyed("flag", loop=flags, when="item.on"),
+        ]
+        variables = {"rows": rows, "table": dict.fromkeys(names, value)}
+        write(pyplay, {"gather_facts": True, "gather_subset": "min", "vars": variables, "tasks": [PROBE, *tasks]})
+        return tasks
+
+    project("a", "b")
+    apply(pyplay, "-ia,")
+    expected = {f"{task['name']}-b": NOT_ASKED_FOR for task in project("a")}
+    check(judged(pyplay, "-ia,"), expected)
+
+
+@pytest.mark.long
+def test_state_in_an_item_keeps_what_it_selects_or_names(pyplay):
+    variables = """
+        rows: [{name: b, wanted: "{{ probe.stat.exists }}", deep: {wanted: "{{ probe.stat.exists }}"}}]
+        letter: "{{ 'b' if probe.stat.exists else 'c' }}"
+        table: {b: "{{ probe.stat.exists }}"}
+        lists: [{name: b, subs: "{{ [1] if probe.stat.exists else [] }}"}]
+        aliased: [{name: x, first: &letters ["{{ letter }}"], second: *letters}]
+        optional: {b: "{{ 1 if probe.stat.exists else omit }}"}
+        partial: [{b: "{{ 1 if probe.stat.exists else nothing }}"}]
+    """
+    tasks = [
+        keyed("when", loop="{{ rows }}", when="item.wanted"),
+        keyed("deep", with_items="{{ rows }}", when="item.deep == {'wanted': true}"),
+        keyed("selected", loop="{{ rows | list | selectattr('deep.wanted') }}"),
+        keyed("again", loop="{{ (rows | list)[:rows.0.wanted | int] }}"),
+        keyed("key", loop=[{"name": "{{ letter }}"}]),
+        keyed("beside", "letter", loop=[{"name": "{{ letter }}"}]),
+        keyed("field", "item.file", loop=[{"name": "x", "file": "{{ letter }}"}]),
+        keyed("keyless", "item.file", loop=[{"file": "{{ letter }}"}]),
+        keyed("scalar", "item", loop=["{{ letter }}"]),
+        keyed("alias", "item.second.0", loop="{{ aliased }}"),
+        keyed("dict", "item.key", with_dict="{{ table }}", when="item.value"),
+        keyed("entries", "item.key", loop="{{ table | combine({}) | dict2items(value_name='v') | selectattr('v') }}"),
+        keyed("subs", "item.0.name", with_subelements=["{{ lists }}", "subs"]),
+        keyed("pairs", "item.0.name", loop="{{ lists | subelements('subs') }}"),
+        keyed("omitted", "item.key", with_dict="{{ optional }}"),
+        keyed("present", loop=[{"name": "b", "x": "{{ omit if probe.stat.exists else 1 }}"}], when="'x' not in item"),
+        keyed("undefined", "'b'", loop="{{ partial | flatten | default([]) }}"),
+    ]
+    pyplay.write({"group_vars/all.yml": variables, "flag": ""})
+    write(pyplay, {"tasks": [PROBE, *tasks]})
+    apply(pyplay, "-ia,")
+    (pyplay.root / "flag").unlink()
+    expected = {f"{task['name']}-b": "may still want it; `probe` holds" for task in tasks}
+    check(judged(pyplay, "-ia,"), expected)

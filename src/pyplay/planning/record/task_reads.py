@@ -18,10 +18,10 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.planning.record.attachments import NO_READS, Attachments, TaskReads
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import loop_key
+from pyplay.playbook.addresses import key_field, loop_key
 from pyplay.source import read_log
 from pyplay.source.read_log import LOG, Part, Read, ReadLog
-from pyplay.source.shapes import is_list
+from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.includes import INCLUDES
 from pyplay.tasks.run_mode import RunMode
@@ -47,6 +47,7 @@ _NAMING_OPTIONS = frozenset({
 """The options that say which resources a task manages."""
 _CONTENT_OPTIONS = frozenset({"comment", "content", "group", "mode", "owner", "password", "shell", "validate"})
 """The options that only say what a resource holds. An option in neither set may do either."""
+_LOOP = ("loop",)
 _RESULT_CONDITIONS = ("changed_when", "failed_when", "until")
 
 
@@ -100,9 +101,17 @@ class _LoggedTask(ReadLog):
                 LOG.set(outer)
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
+        is_listing = part == _LOOP or (part[0] == "option" and part[1] in _NAMING_OPTIONS)
+        # The log ends with the task, and so cannot follow the fields that other tasks get.
+        if is_listing and not self._sets_variables() and self._task.kind not in INCLUDES:
+            self.listing.add(id(self.parts.setdefault(part, set())))
         value = super().evaluate(part, function, *args)
         self._note_value(part, value)
         return value
+
+    def _sets_variables(self) -> bool:
+        traits = traits_of(self._task.resolved_action)
+        return traits.layer in ("set_facts", "include_vars") or traits.regroups
 
     def _note_value(self, part: Part, value: Any) -> None:
         """Note the values that can leave a resource out: a false condition, and a list such as `name: [git, jq]`.
@@ -110,6 +119,8 @@ class _LoggedTask(ReadLog):
         For a loop with a label, also note the keys that its items would have without it.
         """
         keyword, loop_control = part[0], self._task.loop_control
+        if part == _LOOP and self.fields:  # an item is known by its key, so that decides which items there are
+            self.parts[part].update(*(self.fields.get(key_field(item), ()) for item in value if is_map(item)))
         if keyword == "when" and not value.holds:
             self._false_conditions.add(part)
         elif keyword == "option" and is_list(value):
@@ -142,6 +153,9 @@ class _LoggedTask(ReadLog):
                 by_field["deciding"] |= reads
             elif not is_skipped_whole:
                 by_field[self._field_of(part, is_loop=result.looped)] |= reads
+        # A field that is used in another way than as content may name the resource of its item.
+        for reads in self.fields.values():
+            by_field["item_names"] |= reads & by_field["options"]
         return TaskReads(
             deciding=frozenset(by_field["deciding"]),
             item_names=frozenset(by_field["item_names"]),
@@ -154,7 +168,7 @@ class _LoggedTask(ReadLog):
     def _field_of(self, part: Part, *, is_loop: bool) -> str:
         """Return the field of `TaskReads` for `part`, which is not a false condition, or "" if it decides nothing."""
         traits = traits_of(self._task.resolved_action)
-        if traits.layer in ("set_facts", "include_vars") or traits.regroups:
+        if self._sets_variables():
             return "deciding"  # for the tasks that read its variables or groups
         keyword = part[0]
         if keyword == "when":

@@ -20,6 +20,8 @@ from jinja2 import tests as jinja_tests
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.source.inputs import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
+from pyplay.source.read_log import note_fields, unlogged
+from pyplay.templating import field_reads
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.compiler.replayed import make_replayable
 from pyplay.templating.guarded import Guard
@@ -28,12 +30,13 @@ from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
 from pyplay.templating.noted_reads import noting_state
 from pyplay.templating.plugin_calls import call_plugin
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
-from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
+from pyplay.templating.values import MET_UNDEFINED, cache_for, plain, plain_keeping_trust, undefined_member
 from pyplay.templating.vault_values import Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.source.read_log import Fields
     from pyplay.templating.secrets import SecretTexts
 
     Function = Callable[..., Any]
@@ -152,6 +155,11 @@ def wrap_function(
     )
     is_plugin = not is_builtin_function(function)
     run = functools.partial(call_plugin, _compute, function) if is_plugin else function
+    hands_fields_on = kind == "filter" and name in field_reads.FILTERS
+
+    def derive_secrets(args: tuple[Any, ...], kwargs: dict[str, Any], result: Any) -> None:
+        if secrets and (derives_secrets or (kind == "filter" and _splits_text(name, args, secrets))):
+            secrets.derive(map(prepare, (*args, *kwargs.values())), result)
 
     def call_guarded(guard: Guard, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         result = run(
@@ -176,14 +184,17 @@ def wrap_function(
                 return args[0] if args and is_failed(args[0]) else identified(run(*args, **kwargs))
             if guard is not None:
                 return identified(call_guarded(guard, args, kwargs))
+            if hands_fields_on and (fields := field_reads.open_fields()) is not None:
+                result = _call_by_field(fields, name, function, args, kwargs)
+                unlogged(derive_secrets, args, kwargs, result)
+                return result
             result = run(
                 *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
                 **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
             )
             if isinstance(result, Iterator):
                 result = list(cast("Iterator[Any]", result))
-            if secrets and (derives_secrets or (kind == "filter" and _splits_text(name, args, secrets))):
-                secrets.derive(map(prepare, (*args, *kwargs.values())), result)
+            derive_secrets(args, kwargs, result)
             return identified(result)
         except UndefinedUse as error:
             return error.undefined  # it can be replaced by `default`, and fails if it is used
@@ -197,6 +208,19 @@ def wrap_function(
     if mark is not None:
         setattr(call, _PASS_ARG, mark)
     return call
+
+
+def _call_by_field(fields: Fields, name: str, function: Function, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    """Call the built-in filter `function`, and set aside the reads of the fields that it only hands on."""
+    prepare = _argument_preparer(name, function)
+    try:
+        plain_args = [prepare(plain_keeping_trust(arg, cache_for(fields))) for arg in args]
+    except UndefinedUse:
+        note_fields(fields)  # one of them may have made the whole result undefined
+        raise
+    options = {key: prepare(arg) for key, arg in kwargs.items()}
+    result = field_reads.call_filter(fields, name, function, plain_args, options)
+    return list(cast("Iterator[Any]", result)) if isinstance(result, Iterator) else result
 
 
 def _compute(function: Function, /, *args: Any, **kwargs: Any) -> Any:
