@@ -71,6 +71,7 @@ class Removal:
         diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
         contents: For a directory that goes with its data, what it held when the removal was shown.
         evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
+        cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
         handlers: For each handler that the removal notifies: the host, the play's address if it is known, and
             the notification.
         unnotified: The notifications of the resource's tasks that the removal does not send.
@@ -101,6 +102,7 @@ class Removal:
     diff: Mapping[str, Any] | None = None
     contents: JsonObject | None = None
     evidence: str = ""
+    cause: str = ""
     handlers: tuple[tuple[str, str, str], ...] = ()
     unnotified: tuple[str, ...] = ()
     revoked: tuple[str, ...] = ()

@@ -13,7 +13,7 @@ A prune goes through these modules in order:
 3. `doubts` says which reads are no evidence, and `open_tasks` follows that through variables, groups and includes.
 4. `possible_owners` finds the tasks that may still want the resource, and `coverage` whether its own was evaluated.
 5. `orphans` puts that together for each claim, and `evidence` decides whether it has ended.
-6. `orphan_search` collects the results of all machines, and `pruning` adds them to the plan.
+6. `orphan_search` collects the results of all machines, `causes` explains them, and `pruning` adds them to the plan.
 
 All commands then share the rest. `dispositions` decides whether a resource is removed, restored, forgotten or kept,
 `staying` keeps what other resources need, `order` sorts the removals, `probing` tries them on the hosts, and `remover`

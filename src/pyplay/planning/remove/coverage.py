@@ -35,7 +35,8 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.loaded_tasks import LoadedTasks
     from pyplay.planning.remove.open_tasks import OpenTasks
     from pyplay.planning.remove.remover import Remover
-    from pyplay.planning.remove.trace import Trace
+    from pyplay.planning.remove.trace import Evaluation, Trace
+    from pyplay.source.read_log import Read
 
 
 class PlanCoverage:
@@ -198,6 +199,15 @@ class PlanCoverage:
         while address not in evaluated and (outer := self.loaded.include_of(address)):
             address = outer.address
         return address
+
+    def deciding_evaluation(self, claim: Claim) -> Evaluation | None:
+        """Return how the host has evaluated the task of `claim`, or the include that has kept it from that task."""
+        evaluations = self._trace.by_host.get(claim.host, {})
+        return evaluations.get(claim.address) or evaluations.get(self._deciding_address(claim))
+
+    def portable(self, read: Read) -> Read:
+        """Return a `read` of the plan in the form that records have."""
+        return self._comparison.portable(read)
 
     def evidence(self, entry: LedgerEntry, claim: Claim, gap: str) -> Evidence:
         """Return what the plan knows about the task of `claim`. `gap` is a known reason to keep the resource, or ""."""

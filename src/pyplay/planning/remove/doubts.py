@@ -37,7 +37,7 @@ _PLATFORM_FACTS = frozenset({
 """The facts that say what kind of machine a host is. They select a part of the configuration, and are no state."""
 _PLAY_HOSTS = ("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts")
 _GROUPS = ("groups", "group_names", "hostvars")
-_CONSTANTS = frozenset({
+CONSTANTS = frozenset({
     "ansible_check_mode", "ansible_collection_name", "ansible_dependent_role_names", "ansible_facts",
     "ansible_index_var", "ansible_loop", "ansible_loop_var", "ansible_managed", "ansible_parent_role_names",
     "ansible_parent_role_paths", "ansible_play_name", "ansible_play_role_names", "ansible_role_name",
@@ -92,7 +92,7 @@ class Doubts:
 
     def _doubts(self, reads: list[Read], play: Play, earlier_doubt: str, *, has_facts: bool) -> Iterator[str]:
         """Yield doubts and empty strings. Users see only the first doubt, so the most specific ones come first."""
-        variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in _CONSTANTS]
+        variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in CONSTANTS]
         names = {read.name for read in variables}
         yield self.about_sources(reads)
         yield from (self.variables.get(read.name, "") for read in variables)

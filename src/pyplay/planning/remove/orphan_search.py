@@ -47,12 +47,17 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     unwanted: list[ClaimId] = []
     left = 0
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
+    causes = None
     acting_hosts = _hosts_acting_in_scopes(plan)
     # The entries of a *void* scope may describe another machine than the one that has its name now.
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries = reopened(ledger.entries(scope).values(), partial(remover.may_take_data, basis.stack))
         view = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
-        removals += _removals_in_scope(remover, view, entries)
+        if found := _removals_in_scope(remover, view, entries):
+            from pyplay.planning.remove.causes import Causes  # noqa: PLC0415  # only if there are orphans
+
+            causes = causes or Causes(project, coverage)
+            removals += causes.added_to(found, view)
         if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
             left += count_left(entries, basis.stack, [entry.key.id for entry in entries if view.manages(entry)])
         unwanted += (

@@ -76,7 +76,7 @@ class PossibleOwners:
         owners = self._owners_for(claim, record)
         candidates = owners.matching(entry.key.identity)
         for owner, reads in owners.unless_item_is_gone:
-            if record is None or not self._has_lost_its_item(claim, record, reads.item_keys):
+            if record is None or not self.has_lost_its_item(claim, record, reads.item_keys):
                 candidates.add(owner)
         is_at_endpoint = entry.key.scope != claim.machine  # it is on a server or in a cloud
         attributes = entry.attributes or {}
@@ -84,7 +84,7 @@ class PossibleOwners:
             candidates |= owners.matching(str(attributes["name"]))  # a cloud's id does not contain the name
         return min(candidates, default=None)
 
-    def _has_lost_its_item(self, claim: Claim, record: ReadRecord, item_keys: Collection[str] | None) -> bool:
+    def has_lost_its_item(self, claim: Claim, record: ReadRecord, item_keys: Collection[str] | None) -> bool:
         """Whether none of the items that the task of `claim` has now can be the claim's item with a new resource.
 
         With `dest: "{{ item | site_file }}"`, a plugin chooses each name and may do so from the host's state. But that

@@ -74,7 +74,7 @@ class InputComparison:
     def __init__(self, project: Project, ledger: Ledger, trace: Trace, git: Git) -> None:
         self._project, self._ledger, self._git = project, ledger, git
         self._root = git.checkout().root
-        portable_reads = {read: self._portable(read) for read in _all_reads(project, trace)}
+        portable_reads = {read: self.portable(read) for read in _all_reads(project, trace)}
         self._reads: defaultdict[_Input, dict[Read, Read]] = defaultdict(dict)  # each with its portable form
         for read, now in portable_reads.items():
             self._reads[now.kind, now.name][read] = now
@@ -82,9 +82,10 @@ class InputComparison:
         self._required = [(kind, name) for kind, name in self._reads if kind in _MUST_EXIST]
         self._state_doubts = {read: doubt for read in portable_reads if (doubt := self._state_doubt(read))}
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
-        self._extra_files = {self._portable(read).name for read in options}  # each `@FILE` that `-e` names now
+        self._extra_files = {self.portable(read).name for read in options}  # each `@FILE` that `-e` names now
 
-    def _portable(self, read: Read) -> Read:
+    def portable(self, read: Read) -> Read:
+        """Return `read` in portable form."""
         return portable(read, self._project, self._root)
 
     def missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
@@ -174,7 +175,7 @@ class InputComparison:
     def _scripts(self) -> set[str]:
         """The portable paths of the inventory scripts."""
         paths = filter(is_program, self._project.inventory.parsed)
-        return {self._portable(Read(read_log.FILE, path)).name for path in paths}
+        return {self.portable(Read(read_log.FILE, path)).name for path in paths}
 
     def _lost_file(self, source: str, now: Read, commit: str) -> str:
         """Return a phrase if the file `source` is missing, unless git shows that this is on purpose."""

@@ -1,0 +1,77 @@
+"""Each orphan has a cause that is true, and names a variable only if nothing else can be the reason."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from prunes import apply, copy, write
+
+from pyplay.planning.file.plan_file import read_proposal
+from pyplay.source.user_key import find_key
+
+pytestmark = pytest.mark.long
+
+
+def causes(pyplay, *words):
+    done = pyplay("plan", "site.yml", "-clocal", "--prune", "-osite.plan", *words)
+    assert done.code == 0, done
+    plan = read_proposal(str(pyplay.root / "site.plan"), find_key(pyplay.environ)).plan
+    return {each.key.identity.rpartition("/t/")[2]: each.cause for each in plan.orphans.removals if each.is_work}
+
+
+def looped(name, loop=None, **keywords):
+    return copy(name + "-{{ item }}", loop=loop or f"{{{{ {name} | default([]) }}}}", **keywords) | {"name": name}
+
+
+def test_what_has_left_the_play_is_named(pyplay):
+    directory = {"file": {"path": "{{ playbook_dir }}/t/parent/db", "state": "directory"}}
+    roles = {"db": [directory, copy("db.conf")], "emptied": [copy("emptied")], "web": [looped("sites")]}
+    pyplay.write({f"roles/{name}/tasks/main.yml": json.dumps(tasks) for name, tasks in roles.items()})
+    pyplay.write({"inv": "[web]\na"})
+    other = {"hosts": "web", "tasks": [copy("served")]}
+    tasks = [copy("private", no_log=True), copy("secret") | {"name": "Get https://ann:hunter2@example.org"}]
+    write(pyplay, {"roles": ["db", "emptied", {"role": "web", "sites": ["a", "b"]}], "tasks": tasks}, other)
+    apply(pyplay, "-iinv")
+    pyplay.write({"inv": "a\n[web]", "roles/emptied/tasks/main.yml": "[]"})
+    write(pyplay, {"roles": ["emptied", {"role": "web", "sites": ["a"]}]}, other)
+    assert causes(pyplay, "-iinv") == {
+        **dict.fromkeys(["parent", "parent/db", "db.conf"], "role db is gone from the play"),
+        "emptied": "the task 'emptied : emptied' is gone",
+        "sites-b": "the task 'web : sites' no longer asks for it",
+        "private": "the task 'private' is gone",
+        "secret": "its task is gone",
+        "served": "the host has left the play",
+    }
+
+
+def test_a_variable_is_named_only_if_it_alone_can_be_the_reason(pyplay):
+    def project(variables, literal, limit):
+        pyplay.write({"group_vars/all.yml": json.dumps(variables | {"same": ["a", "b"], "one": "a"})})
+        tasks = [
+            *map(looped, ("edited", "moved", "deleted", "given")),
+            looped("private", "{{ edited }}", no_log=True),
+            looped("two", "{{ edited + moved }}"),
+            looped("inline", ["{{ one }}", *literal]),
+            looped("rewritten", f"{{{{ same[:{limit}] }}}}"),
+            looped("{{ prefix }}", "{{ same[:1] }}"),
+            copy("flag", when="flag"),
+            {"include_tasks": "inner.yml", "when": "flag"},
+        ]
+        write(pyplay, {"tasks": tasks})
+
+    pyplay.write({"inner.yml": json.dumps([copy("inner")])})
+    both = ["a", "b"]
+    project({"edited": both, "moved": both, "given": both, "deleted": ["b"], "flag": True, "prefix": "old"}, ["b"], 2)
+    apply(pyplay, "-ia,")
+    project({"edited": ["a"], "moved": both, "given": both, "flag": False, "prefix": "new"}, [], 1)
+    pyplay.write({"host_vars/a.yml": "moved: [a, c]"})
+    assert causes(pyplay, "-ia,", "-e{given: [a]}") == {
+        **dict.fromkeys(["edited-b", "private-b"], "`edited` in group_vars/all.yml no longer asks for it"),
+        **dict.fromkeys(["flag", "inner"], "`flag` in group_vars/all.yml no longer asks for it"),
+        **{f"{name}-b": f"the task '{name}' no longer asks for it" for name in ("two", "inline", "rewritten")},
+        "moved-b": "`moved` now comes from host_vars/a.yml",
+        "given-b": "`given` now comes from -e",
+        "deleted-b": "`deleted` is no longer defined",
+        "old-a": "the task '{{ prefix }}' no longer asks for it",
+    }
