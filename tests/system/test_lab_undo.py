@@ -91,7 +91,7 @@ RETURNING = f"""
 - apt: {{name: [demo, jq]}}
 - copy: {{dest: /etc/demo.conf, content: ours}}
 - service: {{name: demo, state: started}}
-- user: {{name: "{{{{ item }}}}", groups: [sudo], shell: /bin/bash}}
+- user: {{name: "{{{{ item }}}}", groups: [sudo], append: true, shell: /bin/bash}}
   loop: [ann, bob]
 - ansible.posix.authorized_key: {{user: ann, key: "{KEY}"}}
 - {{cron: {{name: own, job: "true"}}, become_user: bob}}
@@ -130,7 +130,7 @@ def test_a_prune_of_every_kind_is_undone(lab: Any) -> None:
     assert "service demo.service, left" not in said
     assert not lab.exec(HOST, "getent passwd ann; command -v jq; true")
     said += pyplay("undo", "last", "--auto-approve")
-    assert not before ^ state(), said
+    assert not (differences := before ^ state()), f"{said}{differences}"
     assert lab.exec(HOST, "grep ^ann: /etc/shadow").split(":")[1] not in said + lab.pyplay("ledger", "pull").out
     assert "Nothing to do" in (said := apply(tasks)), said
     assert "without a task" not in said

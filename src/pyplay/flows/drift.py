@@ -195,7 +195,7 @@ def _with_drift_accepted(entry: LedgerEntry, observed: Attributes | None, names:
 
 def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
     claims = [claim for claim in entry.claims if not claim.implied] or entry.claims
-    tasks = dict.fromkeys(claim.shown if claim.secret else claim.title or claim.name for claim in claims)
+    tasks = dict.fromkeys(claim.shown_name for claim in claims)
     scope, kind, identity = entry.shown
     others = sorted({claim.host for claim in entry.claims} - {scope})
     return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others}

@@ -92,7 +92,7 @@ class Claim:
         address: The task's address, which is a name that stays the same between runs.
         item: The `[key]` suffix of the loop item, if any.
         name: The task's name as written.
-        title: The rendered name, if it differs.
+        title: The rendered name, if it differs. A `secret` claim has one whenever the name is not the secret.
         order: A number that sorts claims by the time at which they were first recorded.
         action: The module that the task names.
         module: The module that the host ran. For example, a `template` task runs `copy`.
@@ -147,6 +147,11 @@ class Claim:
     def shown(self) -> str:
         """The address and loop item for display, or a placeholder if they are secret."""
         return "(secret)" if self.secret else self.address + self.item
+
+    @property
+    def shown_name(self) -> str:
+        """The task's name for display, or a placeholder if it may hold a secret."""
+        return self.title or ("(secret)" if self.secret else self.name)
 
     @property
     def limited_user(self) -> str:

@@ -73,6 +73,7 @@ def test_a_replacement_is_undone_unless_the_old_file_is_lost(pyplay):
         play(
             pyplay,
             {
+                "name": "It",
                 "copy": {"dest": f"t/{name}", "content": content},
                 "vars": {"pyplay_lifecycle": {"create_before_destroy": True}},
             },

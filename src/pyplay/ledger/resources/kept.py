@@ -14,9 +14,10 @@ The keys are:
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
 - `directory`: set if the directory of a checkout already existed, and `empty` for a directory that can come back.
-- `xattrs`: the extended attributes of a removed path, packed.
+- `xattrs`, `mtime`: the extended attributes of a removed path, packed, and its time of modification in nanoseconds.
 - `file`: for the `edits` of a third-party module, the attributes of its file before and after them, packed.
 - `password`: the previous hash of a user's password.
+- `subordinate_ids`: the ranges of a removed user, each as `subuid:FIRST:COUNT`, separated by spaces.
 - `unavailable`: in a plan, set if no repository has the version of a package that is replaced or removed.
 - `loss`: what a removal has destroyed for good. The controller sets it.
 - `hooks`: the digests of the git hooks that a checkout had when it was cloned, separated by spaces.
@@ -59,9 +60,11 @@ _MAX_LENGTHS = {
     "configured": 0,
     "directory": 8,
     "hooks": 8_192,
+    "mtime": 24,
     "xattrs": 200_000,
     "file": 8_192,
     "password": 8_192,
+    "subordinate_ids": 8_192,
     "unavailable": 0,
 }
 _ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password")

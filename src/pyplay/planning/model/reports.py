@@ -128,7 +128,7 @@ def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, A
         address=step.address,
         item=step.key,
         name=step.name,
-        title=step.title,
+        title=step.title or (step.name if fields["secret"] and not step.secret else ""),
         notify=step.notify,
         action=step.action,
         module=call.module,

@@ -42,8 +42,14 @@ def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call
     """
     task = item.task
     if any(call.resources for call in calls):
-        names = [task.address, task.label, key, route]
-        return {"secret": holds_secret(names, item.base.environment.secrets), **_title_and_notifications(item)}
+        secrets = item.base.environment.secrets
+        fields = {
+            "secret": holds_secret([task.address, task.label, key, route], secrets),
+            **_title_and_notifications(item),
+        }
+        if fields["secret"] and not fields.get("title") and not holds_secret([task.label], secrets):
+            fields["title"] = str.__str__(task.label)
+        return fields
     if any(status.state is CallState.BROKEN_OFF for status in item.sent):
         return _title_and_notifications(item)  # it may have made a change, so its handlers stay pending
     return {}

@@ -33,7 +33,6 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
 
 MAX_REASON_LENGTH = 500
-_FIRST_UID = 1000  # of users that are no system accounts. Source: UID_MIN in login.defs(5)
 _CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it", obstacle=Obstacle.CHANGED)
 _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 """Attributes that are derived from another attribute, and have no option of their own."""
@@ -65,7 +64,7 @@ class ModuleUndo:
     """
 
     def __init__(self, removal: Removal, arguments: ModuleOptions, undo_data: JsonObject) -> None:
-        self._removal, self._password = removal, undo_data.get("password")
+        self._removal, self._undo_data = removal, undo_data
         self.resources: tuple[Resource, ...] = ()
         self._module = module_of(removal.entry, removal.claim)
         rule = removal.rule
@@ -97,8 +96,8 @@ class ModuleUndo:
         known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
         if self._removal.key.kind == "user":
             digest = known.pop("password", None)
-            if isinstance(self._password, str) and text_digest(self._password) == digest:
-                known["password"] = self._password
+            if isinstance(saved := self._undo_data.get("password"), str) and text_digest(saved) == digest:
+                known["password"] = saved
         return known
 
     def _returning_options(self, former: Attributes) -> dict[str, Any]:
@@ -110,7 +109,7 @@ class ModuleUndo:
         self._unrestorable = sorted(set(restorable).intersection(former).difference(options))
         if "password" in self._unrestorable:  # it stays locked
             options.pop("password_lock", None)
-        if isinstance(uid := options.get("uid"), int) and uid < _FIRST_UID:  # others get subordinate ids
+        if "subordinate_ids" in self._undo_data:  # useradd would give any other user new ones
             options["system"] = True
         return self._fill_placeholders(fixed) | options
 

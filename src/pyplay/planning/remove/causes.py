@@ -68,8 +68,8 @@ class Causes:
         if reason == HOST_HAS_LEFT:
             return "the host has left the play"
         if reason == TASK_IS_GONE:
-            if claim.secret:  # the secret may be in the name of the task or role
-                return "its task is gone"
+            if claim.secret:  # its address may hold the secret
+                return f"{_task_of(claim)} is gone"
             key = claim.address, claim.name
             if key not in self._of_lost_tasks:
                 self._of_lost_tasks[key] = self._of_lost_task(claim)
@@ -112,8 +112,12 @@ class Causes:
 
 
 def _not_asked_for(claim: Claim) -> str:
-    task = "its task" if claim.secret else f"the task '{claim.name}'"
-    return f"{task} no longer asks for it"
+    return f"{_task_of(claim)} no longer asks for it"
+
+
+def _task_of(claim: Claim) -> str:
+    name = claim.title if claim.secret else claim.name
+    return f"the task '{name}'" if name else "its task"
 
 
 def _roles_in(addresses: Iterable[str]) -> set[str]:

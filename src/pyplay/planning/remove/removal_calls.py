@@ -251,6 +251,9 @@ class RemovalCall:
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if not outcome.is_complete:
             return outcome
+        if not self._check and undo_data_of(self._ledger, removal).get("subordinate_ids"):
+            [completed] = await self._remove_directly(remote, [self._item(removal)])
+            return completed if completed.reason else outcome
         self._reinstalled |= {each.id: each.after for each in call.resources if each.id.kind == "package"}
         was_running = removal.key.kind == "service" and (removal.former or {}).get("state") == "started"
         if was_running and self._reinstalled and not self._check:

@@ -107,7 +107,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         "id": hide(entry.shown.identity),
         "fate": removal.disposition.value,
         "reason": hide(shown_reason(removal, removal.reason)),
-        "task": hide((claim.name or _HIDDEN) if claim.secret else claim.title or claim.name),  # `name` is as written
+        "task": hide(claim.shown_name),
         "implied": removal.is_implied,
         "attributes": _restored_attributes(removal, hide) if is_restored else [],
         "before_destroy": [hide(action["name"]) for action in removal.before],

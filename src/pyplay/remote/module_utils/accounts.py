@@ -68,6 +68,12 @@ def groups_of(name: str, primary: int, local: bool = False) -> list:
     return [group.gr_name for group in all_groups(local) if name in group.gr_mem and group.gr_gid != primary]
 
 
+def subordinate_ids() -> list:
+    """Return the kind, user, first id and count of each range in /etc/subuid and /etc/subgid. Source: subuid(5)."""
+    rows = ((kind, row) for kind in ("subuid", "subgid") for row in _rows("/etc/" + kind) if len(row) == 3)
+    return [(kind, row[0], int(row[1]), int(row[2])) for kind, row in rows if row[1].isdigit() and row[2].isdigit()]
+
+
 class Shadow:
     """A user's line in /etc/shadow. The password ages and the expiry date are in days, or None if they are not set."""
 

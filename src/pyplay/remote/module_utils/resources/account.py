@@ -112,10 +112,14 @@ class User(Survey):
         return observe_user
 
     def state_to_save(self, target):
-        """Return the password's hash if the call drops it. The attribute `password` is only its digest."""
+        """Return what the call drops: the password's hash, whose attribute is only a digest, and subordinate ids."""
         is_dropped = target.wanted is None or "password" in target.wanted
         shadow = accounts.find_shadow(target.identity) if is_dropped else None
-        return {} if shadow is None else {"password": shadow.hashed}
+        saved = {} if shadow is None else {"password": shadow.hashed}
+        if target.wanted is None and os.path.exists("/etc/subuid"):
+            own = [each for each in accounts.subordinate_ids() if each[1] == target.identity]
+            saved["subordinate_ids"] = " ".join("%s:%d:%d" % (kind, first, count) for kind, _, first, count in own)
+        return saved
 
     def _wanted(self, new):
         args = self.args

@@ -12,7 +12,7 @@ from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import unpack
-from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_xattrs
+from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
 
 _ATTRIBUTES = ("owner", "group", "mode")
 
@@ -89,7 +89,7 @@ def _make_directory(target: OpenPath, item: dict) -> str:
             if made.file_stat is None or made.file_stat.st_uid != os.geteuid():
                 raise LeftInPlace(CHANGED)
             _make_directory(made, item)
-            restore_xattrs(made.handle.name, item["kept"])
+            restore_metadata(made.handle.name, item["kept"])
     return DONE
 
 
@@ -192,7 +192,7 @@ def _write(target, former, data, kept):
             written = os.dup(new.fd)
             try:
                 new.commit()
-                restore_xattrs(written, kept)  # last, since a new owner clears capabilities
+                restore_metadata(written, kept)  # last, since a new owner clears capabilities
             finally:
                 os.close(written)
         return

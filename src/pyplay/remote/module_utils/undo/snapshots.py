@@ -29,7 +29,7 @@ class Snapshot:
         if after is None or written is not self.text:
             loss = self._save_content(kept)
         if after is None and self.before["type"] != "link":
-            kept.update(_xattrs_of(self.target.handle.name))
+            kept.update(_xattrs_of(self.target.handle.name), mtime=str(self.target.file_stat.st_mtime_ns))
         label = ":".join(files.read_context(self.target.handle.name) or ()) if files.selinux_enabled() else ""
         if label:
             kept.update(label=label, new_label="" if after is None else item["kept"].get("label", label))
@@ -63,8 +63,10 @@ def _xattrs_of(path: str) -> dict:
     return {}
 
 
-def restore_xattrs(file: Any, kept: dict) -> None:
-    """Give `file`, a descriptor or the path of one, the extended attributes in the undo data `kept`."""
+def restore_metadata(file: Any, kept: dict) -> None:
+    """Give `file`, a descriptor or the path of one, the time and extended attributes in the undo data `kept`."""
+    if "mtime" in kept:  # `unarchive` compares it
+        os.utime(file, ns=(int(kept["mtime"]),) * 2)
     values: Any = json_text.read(decode(unpack(kept["xattrs"]))) if "xattrs" in kept else {}
     for name, value in values.items():
         os.setxattr(file, name, unpack(value))
