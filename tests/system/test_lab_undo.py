@@ -132,7 +132,8 @@ def test_a_prune_of_every_kind_is_undone(lab: Any) -> None:
     said += pyplay("undo", "last", "--auto-approve")
     assert not (differences := before ^ state()), f"{said}{differences}"
     assert lab.exec(HOST, "grep ^ann: /etc/shadow").split(":")[1] not in said + lab.pyplay("ledger", "pull").out
-    assert "Nothing to do" in (said := apply(tasks)), said
+    said = apply(tasks)
+    assert "Nothing to do" in said, said
     assert "without a task" not in said
 
 

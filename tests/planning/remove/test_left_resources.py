@@ -77,7 +77,7 @@ module.exit_json(changed=changed)
 def with_databases(pyplay, *names):
     undo = {"remove": {"state": "absent"}, "data": True}
     declared = {"database": {"kind": "database", "identity": ["name"], "created": {"changed": "true"}, "undo": undo}}
-    pyplay.write({"library/database.py": DATABASE, "resources.yml": json.dumps({"pyplay_resources": declared})})
+    pyplay.write({"library/database.py": DATABASE, "resources.yml": f"pyplay_resources: {json.dumps(declared)}"})
     play(pyplay, *[copy("conf")] * bool(names), {"database": {"name": "{{ item }}"}, "loop": names})
 
 

@@ -106,7 +106,7 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     said = run(edited(rng, tasks), *words, "--auto-approve")
     between = state_of(host)
     undone = pyplay("undo", "last", "--auto-approve", "--run-handlers")
-    print(said, undone.out, undone.err)
+    pyplay.write({"output": said + undone.out + undone.err})  # for whoever looks into a failure
 
     after, marked = state_of(host), {path.removeprefix(f"{host}/") for path in NAMED.findall(said)}
     unpacked = tuple(name.rpartition("#")[2].removesuffix(".tar") for name in marked if "#" in name)

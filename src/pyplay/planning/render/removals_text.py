@@ -92,7 +92,7 @@ def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
 def _style_of(removal: JsonObject) -> str:
     """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
     if removal.get("returns"):
-        return {"restore": "return", "keep": "lost"}.get(removal["fate"], removal["fate"])
+        return {"restore": "return", "keep": "lost"}.get(removal["fate"]) or removal["fate"]
     return "left" if removal.get("remains") else removal["fate"]
 
 

@@ -111,7 +111,7 @@ class User(Survey):
         """Read a user by its name."""
         return observe_user
 
-    def state_to_save(self, target):
+    def state_to_save(self, target: Target) -> dict:
         """Return what the call drops: the password's hash, whose attribute is only a digest, and subordinate ids."""
         is_dropped = target.wanted is None or "password" in target.wanted
         shadow = accounts.find_shadow(target.identity) if is_dropped else None

@@ -74,7 +74,7 @@ class Database:
         fields = self.known(identity.partition(":")[0] + "\n").get(identity)
         return fields and {"selection": fields["Status"].split()[0]}
 
-    def unavailable(self, module, identities):
+    def unavailable(self, module: object, identities: list) -> list:
         """Return those of `identities` whose installed version is in no repository."""
         out = module.run_command(["apt-cache", "madison", *identities])[1]
         rows = re.findall(r"^ *(\S+) \| +(\S+) \| .*Packages$", out, re.MULTILINE)

@@ -153,11 +153,11 @@ class PartSurvey(PathSurvey):
                 target.derived = {name: after[name] for name in after or () if name not in target.wanted}
 
     @staticmethod
-    def live_state(_selector):
+    def live_state(_selector: str) -> dict:
         """Return the undo data with which `undo_live_state` brings back the present state of the running system."""
         return {}
 
-    def state_to_save(self, target):
+    def state_to_save(self, target: Target) -> dict:
         """Return the part's `live_state`."""
         return self.live_state(split(target.identity)[1])
 

@@ -76,7 +76,7 @@ class Parameter(part.PartSurvey):
         return observe
 
     @staticmethod
-    def live_state(name):
+    def live_state(name: str) -> dict:
         """Return the kernel's value."""
         live = _live_value(name)
         return {} if live is None else {"live": live}

@@ -48,7 +48,7 @@ class UndoContext:
         self.shows_diff, self.diff = False, None  # whether the current removal reports its `diff`
         self.saves, self.reports = bool(module.args.get("saves")), {}
 
-    def report(self, item, before, after, kept, loss=""):
+    def report(self, item: dict, before: object, after: object, kept: dict, loss: str) -> None:
         """Report what a removal destroys for good. If the call `saves`, also report what is needed to undo it."""
         saved = {"before": before, "after": after, "kept": kept} if self.saves else {}
         self.reports[item["id"]] = dict(saved, loss=loss)

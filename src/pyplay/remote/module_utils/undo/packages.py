@@ -48,7 +48,7 @@ def undo(context, items):
     return [outcomes.get(item["id"], GONE) for item in items]
 
 
-def _report(manager, to_remove):
+def _report(manager: object, to_remove: dict) -> None:
     """Report what is lost with each package, and the services that go with it."""
     context = manager.context
     unavailable = () if context.saves else manager.unavailable(list(to_remove))  # an undo tries anyway
@@ -126,15 +126,15 @@ class Dpkg:
         """Return the paths that a package has installed."""
         return self._query("-L", self.names[identity]).splitlines()
 
-    def version(self, identity):
+    def version(self, identity: str) -> str:
         """Return the installed version of a package."""
         return self.database.known(identity.partition(":")[0] + "\n")[identity]["Version"]
 
-    def unavailable(self, identities):
+    def unavailable(self, identities: list) -> list:
         """Return the packages whose installed version is in no repository."""
         return self.database.unavailable(self.context.module, identities)
 
-    def purged(self, item):
+    def purged(self, item: dict) -> str:
         """Return what a purge deletes that installing the package does not bring back, or ""."""
         is_forced = item["with_data"] and not self._reason_not_to_purge(item)
         return (
@@ -238,11 +238,11 @@ class Rpm:
         """Return the paths that a package has installed."""
         return [self.root + path for path in self._run("-ql", *self.versions[identity])[1].splitlines()]
 
-    def version(self, identity):
+    def version(self, identity: str) -> str:
         """Return the installed version of a package."""
         return rpm.parse("", self.versions[identity][0])[1]
 
-    def unavailable(self, identities):
+    def unavailable(self, identities: list) -> list:
         """Return the packages whose installed version is in no repository that can be read."""
         try:
             offered = dnf.available(self.context.module, self.options)
@@ -251,7 +251,7 @@ class Rpm:
         return [identity for identity in identities if self.versions[identity][0] not in offered]
 
     @staticmethod
-    def purged(_item):
+    def purged(_item: dict) -> str:
         """Return "", because rpm deletes no data."""
         return ""
 

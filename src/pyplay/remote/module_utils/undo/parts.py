@@ -48,13 +48,13 @@ def undo(context, item):
     return DONE if changed or new != old else GONE
 
 
-def _without_file(item):
+def _without_file(item: dict) -> str:
     if item["returns"]:
         raise LeftInPlace(MISSING)
     return GONE
 
 
-def _simulate(context, item, name, old, new):
+def _simulate(context: object, item: dict, name: str, old: bytes, new: bytes) -> None:
     """In check mode, note and report that the text `name` changes from `old` to `new`."""
     kept = edits.undo_data(decode(old), decode(new))
     loss = "its lines, which are too long" if new != old and not kept else ""
@@ -68,13 +68,13 @@ def _simulate(context, item, name, old, new):
         context.texts[name] = new
 
 
-def _as_found(item, text):
+def _as_found(item: dict, text: str) -> dict:
     """Return the attributes that the part has in `text`, whoever has written it."""
     select = survey_of(item["kind"]).select
     return dict(item["applied"], **(select(part.split(item["id"])[1], edits.lines_of(text)) or {}))
 
 
-def _undo_file(context, item, name, text):
+def _undo_file(context: object, item: dict, name: str, text: bytes) -> bool:
     """Undo what a third-party module has done to a part's file, which now holds `text`. Return whether it changes."""
     before, after = json_text.read(decode(unpack(item["kept"]["file"])))
     if before is None and text:
@@ -190,7 +190,7 @@ def _revert_part(text, item):
     raise LeftInPlace("cannot be undone: its previous lines were not saved")
 
 
-def _appended(lines, calls, item):
+def _appended(lines: list, calls: list, item: dict) -> str:
     """Return the text with a removed part at its end. Raises LeftInPlace if the part's place may matter."""
     saved = [line for call in calls[:1] for edit in call for line in edit["old"]]
     if not saved:

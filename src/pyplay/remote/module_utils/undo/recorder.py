@@ -122,10 +122,10 @@ class UndoRecorder:
 class FileRecorder:
     """Saves the one file that a third-party module's arguments name. `target` is that file before the module runs."""
 
-    def __init__(self, target):
+    def __init__(self, target: object) -> None:
         self.target, self.old = target, b"" if target.before is None else _read(target.identity)
 
-    def add_to(self, entries):
+    def add_to(self, entries: list) -> None:
         """Add the undo data to the changing `entries`, which are the file itself or parts of it."""
         for entry in filter(is_change, entries):
             if entry["kind"] == "path" and entry["id"] == self.target.identity:
@@ -133,7 +133,7 @@ class FileRecorder:
             elif entry["kind"] != "path":
                 entry["kept"] = self._part_data()
 
-    def _part_data(self):
+    def _part_data(self) -> dict:
         new = _read(self.target.identity)
         if self.old is None or new is None:
             return {}
@@ -142,7 +142,7 @@ class FileRecorder:
         return dict(undo_data, file=sides) if undo_data or new == self.old else {}
 
 
-def _content_data(entry, data):
+def _content_data(entry: dict, data: object) -> dict:
     """Return the undo data for the content of the path `entry`, which was `data`.
 
     `written` is the digest of the new content. `content` is the old content, or False if that could not be saved.
@@ -154,7 +154,7 @@ def _content_data(entry, data):
     return undo_data
 
 
-def _is_empty_directory(target):
+def _is_empty_directory(target: object) -> bool:
     is_directory = (target.before or {}).get("type") == "directory"
     return is_directory and os.access(target.identity, os.R_OK) and not os.listdir(target.identity)
 

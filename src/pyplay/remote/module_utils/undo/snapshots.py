@@ -30,8 +30,9 @@ class Snapshot:
             loss = self._save_content(kept)
         if after is None and self.before["type"] != "link":
             kept.update(_xattrs_of(self.target.handle.name), mtime=str(self.target.file_stat.st_mtime_ns))
-        label = ":".join(files.read_context(self.target.handle.name) or ()) if files.selinux_enabled() else ""
-        if label:
+        fields: Any = files.selinux_enabled() and files.read_context(self.target.handle.name)
+        if fields:
+            label = ":".join(fields)
             kept.update(label=label, new_label="" if after is None else item["kept"].get("label", label))
         self.context.report(item, self.before, after, kept, loss)
 
@@ -66,7 +67,7 @@ def _xattrs_of(path: str) -> dict:
 def restore_metadata(file: Any, kept: dict) -> None:
     """Give `file`, a descriptor or the path of one, the time and extended attributes in the undo data `kept`."""
     if "mtime" in kept:  # `unarchive` compares it
-        os.utime(file, ns=(int(kept["mtime"]),) * 2)
+        os.utime(file, ns=(int(kept["mtime"]), int(kept["mtime"])))
     values: Any = json_text.read(decode(unpack(kept["xattrs"]))) if "xattrs" in kept else {}
     for name, value in values.items():
         os.setxattr(file, name, unpack(value))

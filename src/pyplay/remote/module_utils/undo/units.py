@@ -24,7 +24,7 @@ def _files_of(unit):
     return {_real(path) for path in paths if os.path.isfile(path)}
 
 
-def defined_by(paths):
+def defined_by(paths: list) -> list:
     """Return the units that have no other file than some of `paths`."""
     removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
     names = {os.path.basename(path) + (".service" if "/init.d/" in path else "") for path in removed}
