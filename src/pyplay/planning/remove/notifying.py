@@ -285,8 +285,8 @@ def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
         for host, _play, name in removal.handlers:
             notifier = next(claim for claim in removal.claims if claim.host == host and name in claim.notify)
             pending[host] |= notifications((name,), notifier.address)
-        is_whole = removal.key.kind in ("path", "package", "service") and not removal.entry.is_hidden
-        if removal.disposition is Disposition.REMOVE and is_whole:
+        kinds = ("path",) if removal.is_implied else ("path", "package", "service")  # a dependency may be called `file`
+        if removal.disposition is Disposition.REMOVE and removal.key.kind in kinds and not removal.entry.is_hidden:
             removed[removal.claim.host].append(removal.key.identity.partition(":")[0].removesuffix(".service"))
     return {
         host: {key: with_removed(notifier, removed[host]) for key, notifier in handlers.items()}

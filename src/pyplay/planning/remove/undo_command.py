@@ -35,6 +35,7 @@ from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_o
 from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.run.opening import open_quietly
+from pyplay.run.request import RunRequest
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -43,7 +44,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.request import Caller, RunRequest
+    from pyplay.run.request import Caller
 
 _UNTRIED = "What comes back cannot all be tried beforehand. If some of it fails, the rest is still restored."
 
@@ -93,7 +94,7 @@ def _find(ledger: Ledger, name: str) -> tuple[Document, str, list[Move]]:
 
 def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:
     """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
-    project, _ = open_quietly(request, caller)
+    project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that nothing is asked for twice
     with closing(open_ledger(project)) as ledger:
         _, stack, _ = _find(ledger, name)
     paths = [root_of(project.settings, request) / part for part in stack.split("+")]
