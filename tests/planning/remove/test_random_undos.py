@@ -67,7 +67,7 @@ def edited(rng, tasks):
 
 def state_of(directory):
     def describe(path):
-        content = path.readlink() if path.is_symlink() else path.is_file() and path.read_bytes()[:2000]
+        content = path.readlink() if path.is_symlink() else path.is_file() and hash(path.read_bytes())
         return path.lstat().st_mode, path.lstat().st_uid, content
 
     return {str(path.relative_to(directory)): describe(path) for path in directory.rglob("*")}
