@@ -12,6 +12,7 @@ The names of runs sort by time, so `entry.run > run` means that a later run has 
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING
@@ -22,7 +23,7 @@ from pyplay.ledger.location import is_other_project
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.projects import other_projects
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.record.opening import project_of
@@ -199,7 +200,7 @@ class RunUndo:
         was_created = first.before is None
         # Decide as if this run were the only one that had ever touched the resource.
         ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
-        entry = replace(current, ownership=ownership, original=first.before, attributes=last.entry.attributes)
+        entry = replace(current, ownership=ownership, original=first.before, attributes=self._state_after(last))
         removal = own_disposition(
             entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, may_roll_back=True
         )
@@ -221,6 +222,15 @@ class RunUndo:
         if was_created and entry.attributes is None:  # the run has removed it again
             return replace(removal, disposition=Disposition.RELEASE, gone=True)
         return removal
+
+    def _state_after(self, change: ChangeRecord) -> Attributes | None:
+        """Return how `change` has left its resource. An entry lacks a `chown` by hand that no task cares about."""
+        recorded, found = change.entry.attributes, change.before
+        if change.is_removal or change.entry.key.kind != "path" or recorded is None or found is None:
+            return recorded
+        altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
+        untouched = {"owner", "group", "mode"}.intersection(found, recorded).difference(altered)
+        return {**recorded, **{name: found[name] for name in untouched}}
 
     def _with_saved_data(self, removal: Removal, *, was_pruned: bool) -> Removal:
         """Return `removal` with the ways to revert it that only an undo takes, since it has the data of one run."""
