@@ -50,7 +50,7 @@ def _checked_server() -> Server:
         if not timeout.isdecimal():
             raise OptionsError.of("executor", "PYPLAY_EXECUTOR_TIMEOUT is no whole number", help="give it in seconds")
         server = Server.of(url, int(timeout))
-        server.check()
+        server.check(patience=server.timeout)  # nobody waits for a worker, and nothing tries this again
     except OptionsError as error:
         sys.exit(f"error: {error}\n  = help: {error.diagnostics[0].help}")
     return server

@@ -95,10 +95,13 @@ class Server:
         """The URL for Celery, which gets the files separately."""
         return f"{self.scheme}://{self}{self.path}"
 
-    def celery(self, **options: Any) -> Any:
-        """Return a Celery application that uses this server. `options` are those of `Celery`."""
+    def celery(self, patience: float = 0, **options: Any) -> Any:
+        """Return a Celery application that uses this server. `options` are those of `Celery`.
+
+        It waits at least `patience` seconds for an answer.
+        """
         app: Any = Celery("pyplay", set_as_current=False, **options)
-        seconds = max(3, self.interval * 1.5)
+        seconds = max(3, self.interval * 1.5, patience)
         transport: dict[str, Any]
         if self.scheme == "rediss":
             transport = {"socket_timeout": seconds, "socket_connect_timeout": seconds, "priority_steps": [0]}
@@ -133,7 +136,7 @@ class Server:
         """Return what a sender to `queue` must declare. On Redis, it is the sender who makes a queue expire."""
         return [queue] if self.scheme == "rediss" else []
 
-    def check(self) -> None:
+    def check(self, patience: float = 0) -> None:
         """Raise OptionsError unless the server takes messages, and admits only clients that have a certificate."""
         for name, path in zip(_FILES, self.files, strict=True):
             try:
@@ -145,7 +148,7 @@ class Server:
         except OSError as error:
             hint = "all three must be in PEM form, and the key must belong to the certificate and have no passphrase"
             raise _error(f"cannot use the files in the executor's URL: {error}", hint) from None
-        app, strict = self.celery(), _REQUIRE_TLS[self.scheme]
+        app, strict = self.celery(patience), _REQUIRE_TLS[self.scheme]
         try:
             with connected(app) as connection:
                 port = _plain_port(connection) if self.scheme == "rediss" else "0"
