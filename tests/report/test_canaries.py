@@ -190,6 +190,8 @@ def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seeds, last):
     recorded = re.findall(r"Recorded as run ([\w-]+)", written)
     for command in (f"undo {recorded[:2][-1]}", "destroy site.yml"):
         run(f"{command} --check --diff", codes=(0, 2))  # they leave what has changed since
+    run("destroy site.yml --auto-approve")
+    run("undo last --check --diff", codes=(0, 2, 5))
     for path in pyplay.root.rglob("*"):
         if path.is_file() and path.parent.name != "out":
             check(path, path.read_text("latin-1"))
