@@ -124,7 +124,7 @@ def test_a_prune_of_every_kind_is_undone(lab: Any) -> None:
     lab.write("site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [import_tasks: tasks.yml]}")
     tasks = TASKS.replace("state: hard", "state: link") + RETURNING
     apply(tasks)
-    lab.exec(HOST, "echo ann:her-own | chpasswd; usermod -aG adm ann; useradd later", check=True)
+    lab.exec(HOST, "echo ann:her-own | chpasswd; usermod -e 2020-01-01 -aG adm ann; useradd later", check=True)
     before = state()
     said = apply("[user: {name: suser, state: absent}, user: {name: ops, password: '*'}]")
     assert "service demo.service, left" not in said

@@ -251,8 +251,10 @@ class RemovalCall:
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if not outcome.is_complete:
             return outcome
-        if not self._check and undo_data_of(self._ledger, removal).get("subordinate_ids"):
-            [completed] = await self._remove_directly(remote, [self._item(removal)])
+        if not self._check and (ranges := undo_data_of(self._ledger, removal).get("subordinate_ids")) is not None:
+            completed = await call.repeat(remote)  # useradd ignores the expiry date of a system account
+            if ranges and completed.is_complete:
+                [completed] = await self._remove_directly(remote, [self._item(removal)])
             return completed if completed.reason else outcome
         self._reinstalled |= {each.id: each.after for each in call.resources if each.id.kind == "package"}
         was_running = removal.key.kind == "service" and (removal.former or {}).get("state") == "started"
