@@ -167,6 +167,9 @@ class LocalCluster:
         """Kill the broker."""
         while self.servers:
             _kill(self.servers.popitem()[1])
+        deadline = time.monotonic() + START_SECONDS  # RabbitMQ is a child of the script that was waited for
+        while _listens(self.address, self.port) and time.monotonic() < deadline:
+            time.sleep(0.05)
 
     def close(self) -> None:
         """Kill everything."""
