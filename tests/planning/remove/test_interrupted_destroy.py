@@ -50,6 +50,16 @@ def test_an_interrupted_destroy_can_be_undone(pyplay):
 
 
 @pytest.mark.long
+def test_the_undo_of_the_repeated_command_points_to_the_interrupted_one(pyplay):
+    interrupt_destroy(pyplay)
+    interrupted = pyplay("ledger", "runs").out.splitlines()[-1].split()[0]
+    pyplay(*DESTROY)
+    done = pyplay("undo", "last", "--auto-approve")
+    assert interrupted in done.out + done.err
+    assert (pyplay("undo", interrupted, "--auto-approve").code, (pyplay.root / "conf").exists()) == (0, True)
+
+
+@pytest.mark.long
 def test_the_status_is_interrupted_until_the_destroy_is_repeated(pyplay):
     assert "To finish it, repeat the command." in interrupt_destroy(pyplay)
     assert states(pyplay) == ["interrupted"]

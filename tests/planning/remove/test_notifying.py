@@ -116,6 +116,16 @@ def test_the_handlers_of_an_undo_run_at_once_or_in_the_next_apply(pyplay, at_onc
     assert (pyplay.root / "log").read_text() == "a b\n"
 
 
+@pytest.mark.long
+def test_the_handlers_of_a_single_removal_run_in_the_next_apply(pyplay):
+    write(pyplay, ["a", "b"], [RELOAD, TELL])
+    pyplay(*APPLY)
+    write(pyplay, ["a"], [RELOAD, TELL])
+    pyplay("destroy", "site.yml", "--auto-approve", f"--only=localhost:path:{pyplay.root}/sites/b")
+    pyplay(*APPLY)
+    assert (pyplay.root / "log").read_text() == "a b\na\n"
+
+
 def compiling(pyplay, task, rules):
     tasks, handler = [task | {"loop": rules, "notify": "Compile"}], {"name": "Compile", "command": "cp rules rules.db"}
     play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": [handler]}

@@ -67,6 +67,11 @@ def test_the_edits_of_a_third_party_module_are_undone_by_content(pyplay):
     done = pyplay(*UNDO)
     assert (done.code, tree(pyplay), (pyplay.root / "t/old").stat().st_mode) == (0, before, mode), done
 
+    play(pyplay, ini("old", "last", value="1"))
+    apply(pyplay, "--prune")
+    pyplay.write({"t/old": tree(pyplay)["old"] + "pruned = by hand\n"})
+    assert (pyplay(*UNDO).code, tree(pyplay)["old"].count("pruned")) == (2, 1)
+
 
 def test_a_replacement_is_undone_unless_the_old_file_is_lost(pyplay):
     def replace(name, content):

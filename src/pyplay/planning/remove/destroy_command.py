@@ -29,7 +29,7 @@ from pyplay.planning.record.pending_handlers import read_pending, write_pending
 from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.notifying import naming_handlers
+from pyplay.planning.remove.notifying import RemovalHandlers, naming_handlers, with_all_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.reverting import (
@@ -70,7 +70,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
                     remover.print_line(line)
                 return history.ended(report_unsettled(remover, stack))
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
-            probed = with_actions(naming_handlers(probed))
+            probed = with_actions(with_all_handlers(probed) if request.only else naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
             probed = selection.without_heirs(probed)
             code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
@@ -129,7 +129,9 @@ def _orphans(remover: Remover, stack: str, removals: Sequence[Removal], notes: S
         [entry for key, entry in ledger.entries(scope).items() if key not in listed] for scope in ledger.scopes(stack)
     )
     left = sum(count_left(entries, stack) for entries in unlisted)
-    orphans = Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes, *left_note(left)))
+    orphans = Orphans(
+        removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes, *left_note(left)), defers_handlers=True
+    )
     return with_commands(orphans, remover.project.request, stack)
 
 
@@ -158,7 +160,7 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
     if not removals:
         return 0
     with remover.as_run(stack, "destroy", removals):
-        remover.carry_out(removals)
+        RemovalHandlers(remover, stack, playbooks=()).around(removals)
     trim(remover.ledger, stack, remover.project.settings.undo_runs)
     code = conclude(remover, removals, "destroy")
     if not code and not remover.project.request.only:

@@ -2,7 +2,7 @@
 
 The task may be deleted by then, so the ledger stores the names that it notified. A prune looks those up in the host's
 plays, and then runs the plays once more without their tasks, which only flushes the handlers. An undo does the same,
-or leaves them pending. A destroy only names them.
+or leaves them pending. So does `destroy --only`. A whole destroy only names them.
 """
 
 from __future__ import annotations
@@ -121,8 +121,8 @@ def with_handlers(
     return [resolved(removal) if removal.unnotified else removal for removal in naming_handlers(removals)]
 
 
-def with_undone_handlers(removals: Iterable[Removal]) -> list[Removal]:
-    """Return the `removals` of an undo with the handlers of their tasks, in whichever play those are."""
+def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
+    """Return `removals` with the handlers of their tasks, in whichever play those are."""
     return [
         replace(
             removal, handlers=tuple((claim.host, "", name) for claim in _notifying(removal) for name in claim.notify)
@@ -167,7 +167,8 @@ class RemovalHandlers(Observer):
         pending = PendingNotifications(self, due, self._save, warn=self._warn_if_given_up)
         code = self._flush(notifying, pending) if due and self._playbook_of else 0
         if waiting_hosts := sorted(host for host in due if pending.of(host)):
-            remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; the next apply runs them.")
+            apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
+            remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; {apply} runs them.")
         remover.carry_out([removal for removal in waiting if not (code and removal.claim.host in waiting_hosts)])
         return code
 

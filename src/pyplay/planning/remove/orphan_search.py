@@ -71,7 +71,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
                 staying.append(kept)
             elif kept.entry.ownership is not Ownership.OBSERVED:
                 undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
-        unproven += _with_commands(project, staying)
+        unproven += _with_commands(remover, staying)
     removals = remover.spare_shared(removals, plan, basis.machines)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
     notes += left_note(left)
@@ -109,7 +109,7 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
         )
 
 
-def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Removal]:
+def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Removal]:
     """Yield those of `staying` that pyplay has changed, with commands that work from top to bottom.
 
     An *observed* resource, which pyplay has never had to change, is not listed. But it keeps what it needs, as
@@ -123,7 +123,9 @@ def _with_commands(project: Project, staying: Sequence[Removal]) -> Iterator[Rem
         if needed := [positions[need] for need in needs_of(entry.key.id, entry.needs) if need in positions]:
             entries_by_command[min(needed)].append(entry)
     for kept, entries in zip(listed, entries_by_command, strict=True):
-        yield replace(kept, command=removal_command(project.request, entries))
+        rule = remover.rule(kept.entry, kept.claim)
+        can_revert = rule.remove if kept.entry.ownership is Ownership.OWNED else rule.restore
+        yield replace(kept, command=removal_command(remover.project.request, entries)) if can_revert else kept
 
 
 def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:

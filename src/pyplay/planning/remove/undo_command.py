@@ -20,7 +20,7 @@ from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.notifying import RemovalHandlers, with_undone_handlers
+from pyplay.planning.remove.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.reverting import (
@@ -31,7 +31,7 @@ from pyplay.planning.remove.reverting import (
     open_command,
     report_unsettled,
 )
-from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_own_run, find_run
+from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_own_run, find_run, interrupted_before
 from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.run.opening import open_quietly
@@ -68,8 +68,11 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
             remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}. Commands cannot be undone.")
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
-            probed = with_actions(with_undone_handlers(map(changes.as_shown, probed)), undoing=True)
+            probed = with_actions(with_all_handlers(map(changes.as_shown, probed)), undoing=True)
             notes = (*remover.notes(), *[_UNTRIED] * any(each.returns and each.changes for each in probed))
+            notes += interrupted_before(ledger, run)
+            if not run_handlers and not auto_approve and any(removal.handlers for removal in probed):
+                notes += ("To run the handlers at once, give this command --run-handlers instead.",)
             orphans = Orphans(removals=tuple(probed), prunes=True, notes=notes, defers_handlers=not playbooks)
             code = confirm(remover, orphans, "undo", ask=not auto_approve)
             is_approved, handlers_code = code is None, 0

@@ -85,6 +85,16 @@ def _has_records(run: Document) -> bool:
     return run.body["operation"] not in REVERTING_OPERATIONS or "records_as" in run.body
 
 
+def interrupted_before(ledger: Ledger, run: Document) -> tuple[str, ...]:
+    """Return a note if `run` has followed an interrupted prune or destroy, whose removals it does not bring back."""
+    earlier = [
+        each for each in ledger.documents(RUN) if each.name < run.name and each.body["stack"] == run.body["stack"]
+    ]
+    if not earlier or "ended" in earlier[-1].body or not (name := earlier[-1].body.get("records_as")):
+        return ()
+    return (f"The run before it was interrupted. To bring back what that has removed, then undo {name} too.",)
+
+
 def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -> None:
     """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project."""
     settings, owner = project.settings, run.body.get("project")
@@ -116,7 +126,7 @@ def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None
     else:
         return
     earlier = [other for other in _with_changes(ledger.documents(RUN)) if other.name < run.name]
-    if is_last and earlier and operation not in ("destroy", "undo"):
+    if is_last and earlier and (operation == "prune" or _has_records(run)):
         advice = f"to undo an earlier run, name it: the one before with changes is {earlier[-1].name}"
         hint = f"{hint}; {advice}" if hint else advice
     raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)

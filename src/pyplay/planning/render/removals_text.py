@@ -48,7 +48,7 @@ _UNPROBED_STYLES = _STYLES | {  # only the host knows whether a removal is safe
 _UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
 _HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
     ("handlers", "!", "changed", "runs after the removals"),
-    ("handlers_pending", ".", "warn", "runs in the next apply; --run-handlers runs it now"),
+    ("handlers_pending", ".", "warn", "runs in the next apply"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
 _INDENT = " " * 8

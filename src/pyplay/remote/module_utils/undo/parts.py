@@ -4,6 +4,7 @@ An `item` describes one part to undo. `take_back` lists its keys.
 """
 
 import os
+import re
 from contextlib import suppress
 from functools import partial
 
@@ -13,6 +14,8 @@ from pyplay.remote.module_utils.resources.kinds import survey_of
 from pyplay.remote.module_utils.undo import crontab, edits, paths
 from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
+
+_FIRST_WORD = re.compile(r"^\s*([^\s=:]+)", re.MULTILINE)
 
 
 def undo(context, item):
@@ -167,7 +170,7 @@ def _revert_part(text, item):
     if survey_of(item["kind"]).select is None or part.split(item["id"])[1].startswith("edit:"):
         if edits.are_reverted(text, calls[0]) if calls else "file" in item["kept"]:
             return text
-        if reverted is None:
+        if reverted is None or _may_be_set_again(text, calls, item):
             raise LeftInPlace(CHANGED if calls else "cannot be undone: its previous lines were not saved")
         return reverted
     lines, applied, former = edits.lines_of(text), _fingerprint(item["applied"]), _fingerprint(item["former"])
@@ -188,6 +191,16 @@ def _revert_part(text, item):
             if find(restored) == former:
                 return "".join(line + "\n" for line in restored)
     raise LeftInPlace("cannot be undone: its previous lines were not saved")
+
+
+def _may_be_set_again(text: str, calls: list, item: dict) -> bool:
+    """Whether a third-party module's removed part may be back: its file has changed, and a line has its first word."""
+    if "file" not in item["kept"] or item["applied"] is not None:
+        return False
+    _, after = json_text.read(decode(unpack(item["kept"]["file"])))
+    removed = "\n".join(line for edit in calls[0] for line in edit["old"])
+    is_edited = files.digest_of(encode(text)) != after.get("content")
+    return is_edited and not set(_FIRST_WORD.findall(removed)).isdisjoint(_FIRST_WORD.findall(text))
 
 
 def _appended(lines: list, calls: list, item: dict) -> str:

@@ -84,6 +84,8 @@ def _make_directory(target: OpenPath, item: dict) -> str:
             raise LeftInPlace(CHANGED)
         return _restore_attributes(target, _observe(target), item["former"])
     if not target.context.check:
+        if files.unknown_names(files.WantedAttributes(item["former"].get("owner"), item["former"].get("group"))):
+            raise LeftInPlace("its owner or group is missing")
         os.mkdir(target.name, 0o700, dir_fd=target.parent)
         with OpenPath(target.context, target.path) as made:
             if made.file_stat is None or made.file_stat.st_uid != os.geteuid():
