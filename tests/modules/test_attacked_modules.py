@@ -218,6 +218,7 @@ ALLOWED = {
     ): "in /proc/sys, where nobody can put a link",
     ("src/pyplay/remote/module_utils/pinning.py", "os.lchown"): "in a tmpfs that only this mount namespace has",
     ("src/pyplay/remote/module_utils/staging.py", "os.utime"): "a descriptor",
+    ("src/pyplay/remote/module_utils/undo/snapshots.py", "os.setxattr"): "a descriptor",
     ("src/pyplay/remote/module_utils/undo/snapshots.py", "os.utime"): "a descriptor",
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
     ("src/pyplay/remote/module_utils/scratch.py", "os.mkdir"): "made anew",

@@ -144,11 +144,12 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     in_reverse(removals, [("a", "b"), ("b", "a")])
     list(check_removals(removals, entries, "prune"))
     outcome = RemovalAnswer(Status.LEFT, needed_by=("/other",))
-    batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals])
+    batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals], "2")
     plan = Plan(hosts=plan.hosts, orphans=Orphans(removals=tuple(removals)))
     document_of(plan, str, str, SecretFiles(SecretTexts()))
     add_orphans(cast("Any", SimpleNamespace(graph=Graph(), orphans=orphans_of(plan)["h"])))
-    calls = RemovalCall(ledger, [removal for removal in removals if removal.changes], check=True)._calls()
+    changing = [removal for removal in removals if removal.changes]
+    calls = RemovalCall(ledger, changing, check=True)._calls(changing)
     return len(encode(plan)) + len(pickle.dumps(plan)) + sum(len(json.dumps(arguments_for(i))) for _, i in calls)
 
 
@@ -183,7 +184,7 @@ def process(shape: Shape, size: int, directory: Path) -> int:
         protected = steps_of(shape, size, "a", lifecycle={"prevent_destroy": True})
         list(check_tasks(Plan(hosts={"h": HostPlan(steps=tuple(protected))}), ledger.entries, "s"))
         replace_tainted(ledger, steps)
-        RunUndo("1", ledger.changes("1")).decide("h", ledger.entries("h"), rules, with_data=False)
+        RunUndo(ledger, "1", ledger.changes("1")).decide("h", ledger.entries("h"), rules, with_data=False)
         sent = plan_and_prune(ledger, steps) + plan_and_prune(ledger, steps_of(shape, size, "b"))
         columns = {"entries": "body", "changes": "body", "blobs": "data"}
         queries = (f"SELECT length({column}) FROM pyplay_{table}" for table, column in columns.items())

@@ -85,3 +85,19 @@ def test_one_machine_under_two_addresses(host_key: str, disposition: str, *, end
     for names in aliases({"h": {"id": "1", "host_key": "one"}, "twin": {"id": "1", "host_key": host_key}}):
         removals = keep_shared(removals, names, lambda scope: {twin.key: twin} if scope == "twin" else {}, None)
     assert {each.disposition for each in removals} == {disposition}
+
+
+def test_a_service_stops_first_unless_something_later_may_need_it() -> None:
+    def made(order: int, kind: str, name: str, module: str) -> LedgerEntry:
+        claim = Claim(stack="s", host="h", address=name, order=order, module=module)
+        return replace(entry(name), key=Key("h", kind, name), claims=(claim,))
+
+    applied = [
+        "path /conf copy",
+        "service db service",
+        "database shop acme.db.db",
+        "service app service",
+        "path /a copy",
+    ]
+    removals = destroyed(*(made(order, *text.split()) for order, text in enumerate(applied)))
+    assert [removal.key.identity for removal in removals] == ["app", "/a", "shop", "db", "/conf"]

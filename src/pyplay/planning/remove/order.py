@@ -7,6 +7,7 @@ paths themselves, so no playbook is needed. `task_order` adds those that only a 
 from __future__ import annotations
 
 import heapq
+from bisect import bisect
 from collections import Counter
 from typing import TYPE_CHECKING
 
@@ -17,6 +18,7 @@ from pyplay.playbook.action_table import traits_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from pyplay.ledger.model import Key
     from pyplay.planning.model.removals import Removal
     from pyplay.source.shapes import JsonObject
 
@@ -57,15 +59,20 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
 
     This is a topological sort (Kahn's algorithm): a removal is ready once all that depend on it have been placed.
     """
-    ranked = sorted(removals, key=lambda removal: (kind_of(removal.key.kind).rank, -removal.claim.order, removal.key))
+    clients = sorted(removal.claim.order for removal in removals if may_need_server(removal))
+
+    def rank(removal: Removal) -> tuple[int, int, int, Key]:
+        """A service stops first, or else right after all that was applied later and may need it."""
+        if removal.key.kind == "service" and (later := bisect(clients, removal.claim.order)) < len(clients):
+            return 0, -clients[later], clients[later] - removal.claim.order, removal.key
+        return kind_of(removal.key.kind).rank, -removal.claim.order, 0, removal.key
+
+    ranked = sorted(removals, key=rank)
     # From here on, a removal is its number in `ranked`. Of those that are ready, the lowest goes first.
     numbers = {removal.key.id: number for number, removal in enumerate(ranked)}
-    services = [removal for removal in ranked if removal.key.kind == "service"]
     needs: list[list[int]] = []
     for removal in ranked:
         dependencies = needs_of(removal.key.id, removal.entry.needs)
-        if may_need_server(removal):
-            dependencies.update(service.key.id for service in services if service.claim.order < removal.claim.order)
         needs.append([numbers[dependency] for dependency in dependencies if dependency in numbers])
     dependent_count = Counter(need for needed in needs for need in needed)
     ready = [number for number in range(len(ranked)) if not dependent_count[number]]
