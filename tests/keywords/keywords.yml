@@ -452,7 +452,13 @@ tasks:
 throttle:
   value: 1
   hosts: [a, b]
-  tasks: [{name: probe, shell: "mkdir lock@ 2> /dev/null || echo met; sleep 0.4; rmdir lock@ 2> /dev/null || true", register: found, no_log: true}]
+  tasks:
+    - name: probe
+      shell: >-  # the plays without the keyword have even numbers, and wait until the other host has come
+        mkdir lock@ 2> /dev/null || { echo met | tee met@; exit; };
+        for n in $(seq {{ 600 if @ is even else 4 }}); do test -e met@ && break; sleep 0.1; done; rmdir lock@
+      register: found
+      no_log: true
   after: [{debug: {msg: "{{ ansible_play_hosts | map('extract', hostvars, ['found', 'stdout']) | sort }}"}, run_once: true, throttle: 0}]
   with: [changed a hidden, changed b hidden, 'ok a ['''', '''']']
   without: [changed a hidden, changed b hidden, 'ok a ['''', ''met'']']
