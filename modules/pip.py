@@ -55,9 +55,9 @@ OPTIONS = {
     "diff": False,
     "resource": {"kind": "python_package", "identity": ["name", "virtualenv"], "survey": "pip.Packages"},
     "undo": {
-        "remove": {"state": "absent", "name": "{name}"},
+        "remove": {"state": "absent", "name": "{name}", "extra_args": None, "chdir": None},
         "roll_back": {"name": "{name}=={version}"},
-        "options": ["virtualenv", "executable", "break_system_packages"],
+        "options": ["virtualenv", "executable", "break_system_packages", "extra_args", "chdir"],
     },
     "platforms": "posix",
     "finish": True,

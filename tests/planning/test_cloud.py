@@ -204,8 +204,9 @@ def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
     assert "+ aws_bucket second" in shown
     assert "it may contain data (use --with-data" in shown
     aws.s3.put_object(Bucket="second", Key="data", Body=b"1")
-    aws.run("destroy", "--with-data")
-    assert [each["Name"] for each in aws.s3.list_buckets()["Buckets"]] == ["first"]
+    assert [each["Name"] for each in aws.s3.list_buckets()["Buckets"]] == ["first", "second"]
+    assert "- aws_bucket first" in aws.run("destroy", "--with-data")
+    assert aws.s3.list_buckets()["Buckets"] == []
 
 
 @pytest.mark.slow

@@ -77,6 +77,8 @@ class ModuleUndo:
         self._unrestorable: list[str] = []
         if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
             self._undo_options = self._fill_placeholders(rule.remove)
+        elif self._is_absent and removal.claim.present and rule.roll_back and "/" in str(arguments.get("name", "")):
+            self._undo_options = dict(arguments)  # from a file or URL; a repository's package of that name is another
         elif rule.roll_back:  # back to an earlier version
             self._undo_options = self._fill_placeholders(rule.roll_back)
             self._expected = dict(applied)

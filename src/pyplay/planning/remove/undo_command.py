@@ -31,7 +31,8 @@ from pyplay.planning.remove.reverting import (
     open_command,
     report_unsettled,
 )
-from pyplay.planning.remove.undoing import RunUndo, check_can_be_undone, check_own_run, find_run, interrupted_before
+from pyplay.planning.remove.undoable_runs import check_can_be_undone, check_own_run, find_run, interrupted_before
+from pyplay.planning.remove.undoing import RunUndo
 from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.run.opening import open_quietly

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.documents import RENEWALS, RUN, SUPERSEDED, update
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.read_records import restricted_to
-from pyplay.planning.remove.undoing import REVERTING_OPERATIONS
+from pyplay.planning.remove.undoable_runs import REVERTING_OPERATIONS
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
