@@ -430,7 +430,7 @@ strategy:
   hosts: [a, b]
   unordered: true
   tasks:
-    - {shell: "for i in 1 2 3 4 5 6 7 8; do test -e met@ && echo met && exit; sleep 0.1; done", when: inventory_hostname == 'a@', changed_when: false}
+    - {shell: "for i in $(seq {{ 600 if IS_GIVEN else 8 }}); do test -e met@ && echo met && exit; sleep 0.1; done", when: inventory_hostname == 'a@', changed_when: false}
     - {file: {path: "{{ playbook_dir }}/met@", state: touch}, when: inventory_hostname == 'b@'}
   with: [changed b, ok a met, skipping a, skipping b]
   without: [changed b, ok a, skipping a, skipping b]
@@ -454,9 +454,9 @@ throttle:
   hosts: [a, b]
   tasks:
     - name: probe
-      shell: >-  # the plays without the keyword have even numbers, and wait until the other host has come
+      shell: >-
         mkdir lock@ 2> /dev/null || { echo met | tee met@; exit; };
-        for n in $(seq {{ 600 if @ is even else 4 }}); do test -e met@ && break; sleep 0.1; done; rmdir lock@
+        for n in $(seq {{ 4 if IS_GIVEN else 600 }}); do test -e met@ && break; sleep 0.1; done; rmdir lock@
       register: found
       no_log: true
   after: [{debug: {msg: "{{ ansible_play_hosts | map('extract', hostvars, ['found', 'stdout']) | sort }}"}, run_once: true, throttle: 0}]

@@ -108,7 +108,9 @@ class Variant:
             target.pop(outer, None)
 
     def _numbered(self, value: Any) -> Any:
-        return yaml.safe_load(json.dumps(value).replace("@", str(self.number)))
+        """Fill in `@`, and `IS_GIVEN`, with which a host waits long only for what is expected to happen."""
+        text = json.dumps(value).replace("@", str(self.number))
+        return yaml.safe_load(text.replace("IS_GIVEN", str(self.variant == GIVEN)))
 
     def write(self, directory: Path) -> None:
         """Put the play's role where it is found."""
