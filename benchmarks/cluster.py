@@ -12,14 +12,14 @@ together. The controller's figures include its relays, or its forked workers.
 from __future__ import annotations
 
 import argparse
-import asyncio
+import atexit
 import json
 import os
+import socket
 import statistics
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 from collections import Counter, defaultdict
 from contextlib import suppress
@@ -31,7 +31,6 @@ from pyplay.executor.cluster.server import Server, connected
 
 sys.path.append(str(Path(__file__).parents[1] / "examples"))
 
-from delay import Line
 from local_cluster import LocalCluster, local_cluster
 
 VALUE = "\"{{ inventory_hostname }} says {{ 'x' * 100 }}\""
@@ -97,16 +96,16 @@ def simulated(cluster: LocalCluster, counts: list[int]) -> None:
 
 def far_port(port: int) -> int:
     """Return a port of loopback that leads to `port`, with `ROUND_TRIP` added."""
-
-    async def take(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        far_reader, far_writer = await asyncio.open_connection("127.0.0.1", port)
-        there, back = Line(reader, far_writer, ROUND_TRIP / 2), Line(far_reader, writer, ROUND_TRIP / 2)
-        await asyncio.gather(there.carry(), back.carry())
-
-    loop = asyncio.new_event_loop()
-    server = loop.run_until_complete(asyncio.start_server(take, "127.0.0.1", 0))
-    threading.Thread(target=loop.run_forever, daemon=True).start()
-    return server.sockets[0].getsockname()[1]
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        far = free.getsockname()[1]
+    words = Path(__file__).with_name("delay.py"), far, port, ROUND_TRIP * 1000
+    proxy = subprocess.Popen([sys.executable, *map(str, words)], stderr=subprocess.DEVNULL)
+    atexit.register(proxy.kill)
+    while proxy.poll() is None:
+        with suppress(OSError), socket.create_connection(("127.0.0.1", far)):
+            return far
+        time.sleep(0.05)
+    raise SystemExit("the proxy did not start")
 
 
 def tasks_taken(cluster: LocalCluster) -> Counter[str]:

@@ -24,7 +24,9 @@ from pyplay.planning.model.steps import Call, Step, Verdict
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.render.document import document_of
 from pyplay.planning.snapshot.recorder import Recorder
+from pyplay.report.secret_files import SecretFiles
 from pyplay.source.user_key import Key
+from pyplay.templating.secrets import SecretTexts
 
 RESOURCES = 300
 
@@ -48,7 +50,7 @@ def measure(count: int, own: int) -> None:
         builder.add(host, step(number, host if number < own else "app"))
     plan = builder.build()
     times.append(time.process_time())
-    document = document_of(plan, lambda value: value, str)
+    document = document_of(plan, lambda value: value, str, SecretFiles(SecretTexts()))
     times.append(time.process_time())
     with tempfile.TemporaryDirectory() as directory:
         path = f"{directory}/plan"
@@ -73,6 +75,8 @@ def main() -> None:
         process = multiprocessing.Process(target=measure, args=(count, own))
         process.start()
         process.join()
+        if process.exitcode:
+            raise SystemExit("the measurement has failed")
 
 
 if __name__ == "__main__":

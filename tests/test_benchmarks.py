@@ -57,7 +57,7 @@ def test_a_benchmark_runs(command, tmp_path):
     }
     collections = f"{places['collections']}:{os.environ['PYPLAY_NETWORK_COLLECTIONS']}"
     words = [sys.executable, *(word.format(**places) for word in command.split())]
-    environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": collections}
+    environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": collections, "PYTEST_ADDOPTS": ""}
     done = subprocess.run(words, cwd=ROOT, env=environment, input="", capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert re.search(COMMANDS[command], done.stdout), done.stdout
