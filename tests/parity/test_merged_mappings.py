@@ -64,7 +64,9 @@ TASKS: dict[str, list[Any]] = {
     "imports": [with_vars({"block": [with_vars({"import_tasks": "outer.yml"}, "import")]}, "block")],
     "include_role": [with_vars({"include_role": {"name": "r"}}, "include"), SHOW],
     "set_fact": [{"set_fact": values("one")}, {"set_fact": values("two")}, SHOW],
-    "register": [{"command": "true", "register": "m"}, {"debug": {"msg": "{{ m.keys() | sort }}"}}],
+    "register": [  # `ansible_parsed` is a listed difference
+        {"command": "true", "register": "m"}, {"debug": {"msg": "{{ m.keys() | reject('eq', 'ansible_parsed') | sort }}"}},
+    ],
     "include_vars": [
         {"include_vars": "iv1.yml"}, SHOW, {"include_vars": "iv2.yml"}, SHOW, {"set_fact": values("fact")},
         {"include_vars": {"file": "iv1.yml", "name": "m"}}, SHOW, {"include_vars": "text.yml"}, SHOW,
