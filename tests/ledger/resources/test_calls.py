@@ -120,8 +120,7 @@ def test_an_approved_version_that_is_gone_is_a_contradiction(machine: Machine) -
 def test_every_module_has_a_case_and_every_kind_has_synonyms() -> None:
     tables = {path.stem: BUILDER.build(path.stem).options for path in builtin_directory().glob("[a-z]*.py")}
     kinds = {name: table["resource"]["kind"] for name, table in tables.items() if "resource" in table}
-    assert tables["dnf5"]["resource"] == tables["dnf"]["resource"]  # Debian has no dnf5, so dnf's case stands for both
-    assert kinds.keys() - {call_of(case)[0] for case in CALLS.values()} == {"dnf5", "find", "slurp", "stat"}
+    assert kinds.keys() - {call_of(case)[0] for case in CALLS.values()} == {"find", "slurp", "stat"}
     assert {kinds.get(call_of(case)[0]) for case in CALLS.values() if "synonyms" in case} >= set(kinds.values())
 
 

@@ -65,4 +65,4 @@ def test_an_undo_reverts_the_destroy(machine: Machine, tmp_path: Path) -> None:
 
 
 def test_every_table_has_a_case() -> None:
-    assert playbooks().keys() == UNDOING - {"dnf5"}  # which Debian lacks
+    assert playbooks().keys() == UNDOING
