@@ -293,6 +293,6 @@ def test_published_modules_remove_only_what_they_added(pyplay: CommandLine) -> N
     ]
     assert apply(pyplay, tasks).code == 0
     pyplay.write({f"t/{name}": text.replace("edited = 1", "edited = 2") for name, text in tree(pyplay).items()})
-    assert "Done: 2 removed, 6 forgotten." in pyplay("destroy", "site.yml", "--auto-approve").out
+    assert "Done: 2 removed, 6 left in place." in pyplay("destroy", "site.yml", "--auto-approve").out
     for text in tree(pyplay).values():
         assert sorted(map(str.strip, text.splitlines())) == ["[s]", "edited = 2", "many = 0", "many = 1", "old = 1"]
