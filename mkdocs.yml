@@ -64,6 +64,7 @@ nav:
       - reference/resources.md
       - reference/removals.md
       - reference/ledger.md
+      - reference/plans.md
       - reference/plan-format.md
       - reference/playset-file.md
       - reference/mirror-protocol.md

@@ -32,6 +32,7 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"resume", "[Resume](../guides/resume.md)"),
     (r"lifecycle|prevent-destroy|replac", "[Lifecycle](../guides/lifecycle.md)"),
     (r"^stale-plan ", "[Plans](../guides/plan.md)"),
+    (r"^read-only-task ", "[Plans](plans.md#commands-that-only-read)"),
     (r"^key |^plan-file ", "[Plan files](plan-format.md)"),
     (r"^bad-resource ", "[Resources](resources.md#third-party-modules)"),
     (r"ledger|planning/record|^unrecorded|two-stacks", "[Ledger](../guides/ledger.md)"),

@@ -6,14 +6,13 @@ import os
 import re
 import subprocess
 import sys
-from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 from guides import BLOCK, run_examples
 
 TOP = Path(__file__).parents[1]
-GUIDES = sorted((TOP / "docs/guides").glob("*.md"))
+GUIDES = [*sorted((TOP / "docs/guides").glob("*.md")), TOP / "docs/reference/plans.md"]
 START = """
 pyplay init .
 git init -q -b main && git add . && git -c user.name=A -c user.email=a@example.com commit -qm Start
@@ -33,14 +32,7 @@ def test_the_examples_do_what_the_guide_shows(guide, tmp_path):
     subprocess.run(["sh", "-ec", START], cwd=project, env=environ, check=True)
     (project / ".venv").symlink_to(sys.prefix)  # for the commands that are given in a checkout
     (project / "examples").symlink_to(TOP / "examples")
-    with ExitStack() as stack:
-        if started := re.search(r"examples/embedded_hosts\.py ([^`]+)`", page):  # in another terminal
-            words = [sys.executable, "examples/embedded_hosts.py", *started[1].split(), "--until-eof"]
-            hosts = stack.enter_context(
-                subprocess.Popen(words, cwd=project, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-            )
-            assert hosts.stdout.readline() == "ready\n"
-        run_examples(page, project, environ)
+    run_examples(page, project, environ)
 
 
 @pytest.mark.parametrize("guide", GUIDES, ids=lambda path: path.stem)
