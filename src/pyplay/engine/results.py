@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.interrupts import UNINTERRUPTED
 from pyplay.contract.outcome import without_internal_keys
+from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE
 from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.text import origin_of
@@ -178,7 +179,7 @@ class Results:
         """
         batch = self._batch
         for name in result.notify:
-            if batch.handlers.has_handler(name) or not self._context.settings.error_on_missing_handler:
+            if batch.handlers.has_handler(name) or not self._requires_handlers(result):
                 continue
             is_named_by_data = name not in task.notify and batch.renderer.reads_data(
                 (*task.notify, task.loop), result.host, task
@@ -190,6 +191,12 @@ class Results:
                 return replace(result, result={**failure.result, "changed": True}, failed=True, looped=False)
         return result
 
+    def _requires_handlers(self, result: TaskResult) -> bool:
+        """Whether an unknown handler is an error. A plan only warns where the task may not notify it at all."""
+        if result.result.get(MAY_NOT_CHANGE) and not result.result.get(EXPECTS_CHANGE):
+            return False
+        return self._context.settings.error_on_missing_handler
+
     def _notify(self, task: Task, result: TaskResult, name: str) -> None:
         handlers = self._batch.handlers.find(name)
         if handlers:
@@ -199,7 +206,7 @@ class Results:
             self._context.observer.notified(result, handlers)
             return
         error = self._batch.handlers.unknown_error(name, notify_origin(task, name))
-        if self._context.settings.error_on_missing_handler:
+        if self._requires_handlers(result):
             self._context.reporter.result_withheld(result, action=result.action or task.resolved_action)
             raise error
         for diagnostic in error.diagnostics:

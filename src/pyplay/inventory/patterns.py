@@ -6,6 +6,7 @@ Source: Ansible user guide, "Patterns: targeting hosts and groups".
 from __future__ import annotations
 
 import re
+import warnings
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import InventoryError, PlaybookError
@@ -291,7 +292,8 @@ class _Matcher:
 
             source = translate(text)
         try:
-            return re.compile(source).match
+            with warnings.catch_warnings(action="ignore", category=FutureWarning):  # about sets such as `[[0]`
+                return re.compile(source).match
         except re.error as error:
             raise self.error(f"the host pattern '{text}' is not a valid regular expression: {error}") from error
 
