@@ -83,6 +83,7 @@ def _resource(entry: Any) -> Resource:
         before=before,
         after=after,
         opaque=bool(entry.get("opaque")),
+        exact=bool(entry.get("exact")),
         implied=bool(entry.get("implied")),
         kept=validate_undo_data(entry.get("kept")) | altered_attributes(before, after),
         contents=validate_contents(entry["contents"]) if "contents" in entry else None,
@@ -166,7 +167,7 @@ def _resource_id(kind: Any, identity: Any) -> ResourceId:
 
 
 _LISTS: dict[str, Callable[[Any], Any]] = {
-    **dict.fromkeys(("unknown", "moving", "derived"), _name),
+    **dict.fromkeys(("unknown", "moving", "derived", "wanted"), _name),
     **dict.fromkeys(("needs", "missing"), _id),
     **dict.fromkeys(("reads", "writes"), _path),
     "edit": _text,

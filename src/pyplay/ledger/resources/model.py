@@ -76,6 +76,8 @@ class Resource:
         moving: The attributes whose desired value changes over time, such as the `latest` version of a package or
             the head of a branch.
         derived: In a predicted change, the attributes that depend on the host's state and not only on the arguments.
+        wanted: In a plan, if it needs no change: the attributes that the arguments ask for. None if not reported.
+        exact: In a plan, if it changes: whether its attributes show all that the call does to it.
         needs: The resources that this one depends on, such as its parent directory, its owner, or the file that it
             is a part of.
         missing: The members of `needs` that did not exist when a plan ran the call in check mode.
@@ -103,6 +105,8 @@ class Resource:
     unknown: tuple[str, ...] = ()
     moving: tuple[str, ...] = ()
     derived: tuple[str, ...] = ()
+    wanted: tuple[str, ...] | None = field(default=None, compare=False)
+    exact: bool = field(default=False, compare=False)
     needs: tuple[ResourceId, ...] = ()
     missing: tuple[ResourceId, ...] = ()
     reads: tuple[str, ...] = ()
@@ -120,6 +124,13 @@ class Resource:
     def changes(self) -> bool:
         """Whether the resource is altered."""
         return self.change not in _NO_CHANGE
+
+    @property
+    def rewrites(self) -> bool:
+        """Whether the resource is a path that may get other content, or other files."""
+        before, after = self.before or {}, self.after or {}
+        has_new_content = "content" in after and after["content"] != before.get("content")
+        return has_new_content or "content" in self.unknown or "files" in self.unknown
 
     @property
     def removes_tree(self) -> bool:

@@ -10,14 +10,23 @@ the failure that the apply would have.
 from __future__ import annotations
 
 import posixpath
+from itertools import count, islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterable, Iterator, Mapping
+
+
+class Author(NamedTuple):
+    """Who makes a change: the task with this address, for this host."""
+
+    address: str
+    host: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -30,6 +39,7 @@ class Effect:
         paths: The paths that may be changed in unknown ways.
         marks: Broader consequences, such as `OPAQUE`. The constants below list them.
         expected: The changes that happen if the host stays as it is now. `resources` also has those that only may.
+        author: Who makes the `expected` changes.
     """
 
     task: str
@@ -37,6 +47,7 @@ class Effect:
     paths: tuple[str, ...] = ()
     marks: tuple[str, ...] = ()
     expected: tuple[Resource, ...] = ()
+    author: Author = Author("", "")  # noqa: RUF009  # immutable
 
 
 OPAQUE = "opaque"
@@ -66,6 +77,48 @@ class _LastChange(NamedTuple):
     resource: Resource
 
 
+class _Expected(NamedTuple):
+    position: int
+    author: Author
+    resource: Resource
+
+
+class ExpectedChanges:
+    """The expected changes of one machine, in their order."""
+
+    def __init__(self) -> None:
+        self._positions = count()
+        self._by_id: dict[tuple[str, ResourceId], list[_Expected]] = {}  # by endpoint and resource
+        self._by_path: dict[str, list[_Expected]] = {}  # by written path; trees end with a slash
+
+    def add(self, resource: Resource, author: Author) -> None:
+        """Add the next change."""
+        change = _Expected(next(self._positions), author, resource)
+        self._by_id.setdefault((resource.endpoint, resource.id), []).append(change)
+        for path in resource.writes:
+            self._by_path.setdefault(path, []).append(change)
+
+    def affecting(self, resource: Resource, author: Author) -> list[Resource]:
+        """Return the changes to `resource` and to its file, with the last write to that file and to each tree above.
+
+        What the task of `author` does for other hosts is left out, since any of the hosts may come first.
+        """
+
+        def is_earlier(change: _Expected) -> bool:
+            return change.author.address != author.address or change.author.host == author.host
+
+        if not self._by_id:
+            return []
+        found = list(self._by_id.get((resource.endpoint, resource.id), ()))
+        if resource.id.kind == "path" or kind_of(resource.id.kind).is_part:
+            file = resource.id.file
+            found += self._by_id.get(("", ResourceId("path", file)), ())
+            for path in (file, file + "/", *_directories_above(file)):
+                found += islice(filter(is_earlier, reversed(self._by_path.get(path, []))), 1)
+        by_position = {change.position: change.resource for change in found if is_earlier(change)}
+        return [by_position[position] for position in sorted(by_position)]
+
+
 class Forecast:
     """The accumulated effects on one machine.
 
@@ -74,6 +127,8 @@ class Forecast:
 
     def __init__(self) -> None:
         self.first = ""  # the first task that may alter the machine
+        self.has_work = False  # whether one of those tasks counts as a change; see `UNSEEN`
+        self.expected_changes = ExpectedChanges()
         self._marks: dict[str, str] = {}  # by mark: the first task that has it
         self._kinds: dict[str, str] = {}  # by kind of resource: the last task that changes one
         self._changed: dict[tuple[str, ResourceId], _LastChange] = {}  # by endpoint ("" if it has none) and resource
@@ -92,8 +147,11 @@ class Forecast:
         task = effect.task
         if effect.expected:
             self.expected.add(Effect(task=task, resources=effect.expected))
+        for resource in effect.expected:
+            self.expected_changes.add(resource, effect.author)
         if effect.resources or effect.paths or OPAQUE in effect.marks:
             self.first = self.first or task
+            self.has_work |= UNSEEN not in effect.marks
         for mark in effect.marks:
             self._marks.setdefault(mark, task)
         for resource in effect.resources:

@@ -11,8 +11,8 @@ import os
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, Effect
-from pyplay.planning.model.steps import CONTROLLER, Step, Verdict, may_keep_content
+from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, UNSEEN, Effect
+from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.record import traits
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import dataclass
@@ -44,23 +44,23 @@ class Effects:
         managed = [resource for resource in step.resources if resource.change is not Change.READ]
         # A step is not *settled* if an earlier task may affect it. It may then change even what looks right now.
         changing = tuple(resource for resource in managed if resource.changes or not step.settled)
-        # A read may write, too, as when apt refreshes its package lists.
-        refreshed = tuple(
-            path for resource in step.resources if resource.change is Change.READ for path in resource.writes
-        )
-        if refreshed:
-            self.journal.add(self.machine, Effect(task=step.name, paths=refreshed))
+        refreshed = self.add_refreshed(step)
         if changing:
             # An *opaque* change, such as installing a package, may alter anything else on the machine.
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
-            # `changing` is all that may change, and `expected` what probably will. That leaves out a file whose new
-            # content is merely unknown, since it may turn out the same.
-            expected = tuple(each for each in changing if each.changes and not may_keep_content(each))
-            self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks, expected=expected))
+            self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
             if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
             self.add_possible(args)
+
+    def add_refreshed(self, step: Step) -> bool:
+        """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
+        paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
+        if paths:
+            marks = (UNSEEN,) if step.harmless else ()
+            self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
+        return bool(paths)
 
     def add_possible(self, args: ModuleOptions) -> None:
         """Add the worst-case effect that the task may have when it runs with the arguments `args`."""

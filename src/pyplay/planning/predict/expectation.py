@@ -19,8 +19,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.resources.model import Change, Resource
-from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Effect
+from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.forecast import OPAQUE, UNSEEN
 from pyplay.planning.model.steps import WHOLE_TASK, Expectation, Step
 from pyplay.planning.predict.predicted_results import facts_changed_by
 from pyplay.planning.predict.present_values import present_result, with_loop_variables
@@ -68,7 +68,7 @@ class ExpectedItem:
             # expectation was made without it. But a preview with it tells more than none.
             assumptions = Assumptions(Doubt.OUTDATED)
             shown = await self._reevaluation.outcomes(assumptions) or shown
-        if step.is_uncertain or assumptions.is_used:
+        if step.is_uncertain or assumptions.is_used or self._probe.outlook.revised:
             step = _with_previews(step, [each.preview for each in shown or ()])
         return replace(
             step,
@@ -97,12 +97,9 @@ class ExpectedItem:
 
     def _add_to_forecast(self) -> None:
         """Tell later tasks of the changes that the previews have found, as expected but not certain."""
-        changing: list[Resource] = []
         for outcome in self._outcomes or ():
             if outcome.preview.changes:
-                changing += [resource for resource in outcome.preview.resources if resource.changes]
-        if changing:
-            self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, expected=tuple(changing)))
+                self._probe.expect(outcome.preview.resources)
 
     def _followed_task(self, cause: str) -> str:
         """Return the earlier task because of which the step is not certain. The plan's text names it."""

@@ -66,8 +66,8 @@ def present_result(
 
     # The result stays unknown, but more may be said of `changed` and `failed`. The rest is offered only with a doubt.
     members = dict(predicted.members or shape.unknown(predicted.reason, changed=None).members or {})
-    if preview.changes:
-        members["changed"] = True
+    if preview.changes is not None and not preview.only_reads:
+        members["changed"] = preview.changes
     members = _after_conditions(predicted.derived(members=members), shape, templar, unknown) or members
     if traits_of(task.resolved_action).is_command_or_shell:
         return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Doubt.INVENTED))

@@ -97,7 +97,7 @@ class Previewer:
                 answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-            if traits.always_runs(task, args) or _restarts(args):
+            if traits.always_runs(task, args) or restarts(args):
                 return Preview(changes=True)
             if runs and action.is_command_or_shell and unknown_in(args) is None and self._can_ask():
                 return await self._check(templar, args)  # it has `creates` or `removes`
@@ -180,6 +180,10 @@ class Previewer:
             return Preview(changes=True if creates else None, resources=resources, diffs=diffs)
         # An unknown option was left out, and may yet cause a change. `backup` and `validate` cannot.
         is_partial = bool(args.keys() - known_args.keys() - {"backup", "validate"})
+        # The probe of a certain step has told the forecast of its change already.
+        if self._step.is_uncertain and (outlook := self._probe.in_turn(resources)).revised:
+            is_told = outlook.changes or not is_partial
+            return Preview(changes=outlook.changes if is_told else None, resources=outlook.resources, diffs=diffs)
         if not changes and (is_partial or self._is_outdated(reported, sources)):
             return Preview(resources=resources)
         return Preview(add_standard_keys(answer), changes, resources, diffs)
@@ -216,7 +220,8 @@ def may_appear(answer: Result, forecast: Forecast) -> bool:
     return bool((is_missing or has_failed) and forecast.expected.changes_kind("package"))
 
 
-def _restarts(args: ModuleOptions) -> bool:
+def restarts(args: ModuleOptions) -> bool:
+    """Whether a task acts on its service in whatever state that is."""
     state = args.get("state")
     return isinstance(state, str) and state in ("restarted", "reloaded")
 

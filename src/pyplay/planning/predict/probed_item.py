@@ -23,9 +23,10 @@ from pyplay.actions.registry import action_of
 from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, BecomeError
-from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Effect, Forecast, first_cause
-from pyplay.planning.model.steps import CONTROLLER
+from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
+from pyplay.planning.model.steps import CONTROLLER, may_keep_content
 from pyplay.planning.model.values import to_stored
+from pyplay.planning.predict.in_turn import InTurn, in_turn
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.record import traits
 from pyplay.planning.record.examine import Finding, Terms, examine
@@ -39,7 +40,7 @@ from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Awaitable, Callable, Iterable, Mapping
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.predict.forecast_log import ForecastLog
@@ -64,6 +65,7 @@ class ItemProbe:
         is_read_only_run: Whether the real run would do no more than the probe does.
         unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
         unknown_content: Set if the content of the file to write is unknown.
+        outlook: What the item is expected to do to the resources that it has reported.
     """
 
     def __init__(
@@ -77,6 +79,7 @@ class ItemProbe:
         self._wait_for_turn, self._routes = turn, routes
         self.is_read_only_run = self.unsure = False
         self.unknown_content: Unknown | None = None
+        self.outlook = InTurn()
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
         self._own_forecast = Forecast()
 
@@ -96,12 +99,24 @@ class ItemProbe:
                 self.journal.locate(machine, _location(target_templar))
         return machine
 
+    def in_turn(self, resources: Iterable[Resource]) -> InTurn:
+        """Return what becomes of the probed `resources` after the changes that are expected of earlier items."""
+        return in_turn(resources, self.forecast.expected_changes, Author(self._item.task.address, self._item.host))
+
+    def expect(self, resources: Iterable[Resource]) -> None:
+        """Tell later items of the changes that this one makes to `resources` if the host stays as it is now."""
+        # A file whose new content is merely unknown may turn out the same.
+        if expected := tuple(each for each in resources if each.changes and not may_keep_content(each)):
+            task, host = self._item.task, self._item.host
+            effect = Effect(task=task.label, expected=expected, author=Author(task.address, host))
+            self.journal.add(self.machine(), effect)
+
     def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
         """Force check mode, except for a read-only task that no change precedes."""
         task = self._item.task
         always_checks, _, background = self.recorder.note_options(templar, asked)
         may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
-        really_runs = may_run and background is None and not self.forecast.first
+        really_runs = may_run and background is None and not self.forecast.has_work
         self.is_read_only_run = always_checks or really_runs
         diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
         # An async job is probed in the foreground.

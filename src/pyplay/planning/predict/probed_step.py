@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.planning.model.forecast import NEW_FACTS
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
+from pyplay.planning.predict.in_turn import InTurn
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, fact_names_in, predicted_facts
 from pyplay.planning.predict.probes import (
     Judgement,
@@ -67,8 +68,10 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     if harmless:
         # `shell: make > log` with `changed_when: false` counts as no change, but a later `cat log` cannot run yet.
         draft.mark_unseen(args)
+        draft.effects.add_refreshed(step)
     else:
         draft.effects.add_planned(step, args)
+        draft.probe.expect(draft.probe.outlook.resources)
     return _result_of(draft, step, verdict, args, answer)
 
 
@@ -90,7 +93,7 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
         return answer
     # Of the result, only keys such as `changed` and `dest` are known. If no change comes before the task, the plan can
     # suggest `check_mode: false` to learn the rest.
-    follows_no_change = not draft.probe.forecast.first
+    follows_no_change = not draft.probe.forecast.has_work
     unknown = draft.shape.after(step, args, answer, could_run=follows_no_change)
     if traits_of(draft.item.task.resolved_action).is_third_party:  # it may return any fact
         draft.mark_variables(NEW_FACTS)
@@ -106,6 +109,7 @@ def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
         probe.unknown_content = probe.stale_source()  # an earlier task may write its `src` on the controller
     if probe.unknown_content is not None:
         recorder.map_resources(without_known_content)
+    probe.outlook = probe.in_turn(recorder.resources) if cause else InTurn(tuple(recorder.resources))
     if cause:
         recorder.map_resources(partial(without_stale_values, forecast=probe.forecast, unsure=outdates_own_answer))
     if probe.unknown_content is not None:

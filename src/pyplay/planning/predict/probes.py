@@ -190,19 +190,7 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
     return first_cause(map(forecast.rewrites, containing_files))
 
 
-def will_be_disturbed(resources: Sequence[Resource], expected: Forecast) -> bool:
-    """Whether the `expected` changes probably give work to a task whose `resources` need none now.
-
-    Examples are a service that an earlier task stops, a line in a file that it overwrites, and the copy of a file that
-    it edits. A change to the managed path itself does not count, because the probe was told of it.
-    """
-
-    def is_disturbed(resource: Resource) -> bool:
-        if resource.id.kind != "path":
-            return bool(expected.changes(resource))
-        source_paths = set(resource.reads).difference(resource.writes)
-        return any(map(expected.writes, source_paths))
-
-    if not expected.first:
-        return False
-    return any(map(is_disturbed, resources)) or bool(overwriting_task(resources, expected))
+def has_new_source(resource: Resource, expected: Forecast) -> bool:
+    """Whether the `expected` changes edit a file on the host from which the path `resource` is made."""
+    source_paths = set(resource.reads).difference(resource.writes)
+    return resource.id.kind == "path" and any(map(expected.writes, source_paths))

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
-from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear
-from pyplay.planning.predict.probes import will_be_disturbed
+from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear, restarts
+from pyplay.planning.predict.probes import has_new_source
 from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.playbook.action_table import traits_of
@@ -92,7 +92,8 @@ class Reevaluation:
                 or may_appear(answer, forecast)
             )
             return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-        if step.verdict is Verdict.NONE:
+        outlook = self._probe.outlook
+        if step.verdict is Verdict.NONE and not outlook.changes:
             if self._may_get_work():
                 return Preview(answer, is_outdated=True)
             return Preview(answer, changes=False)
@@ -101,17 +102,19 @@ class Reevaluation:
         if answer.get("skipped"):  # it has no check mode
             is_command = traits_of(step.action).runs_command
             return Preview(changes=True if is_command else None)
+        if outlook.revised and step.verdict is not Verdict.ACTION and not step.replacement:
+            changes = restarts(self._item.arguments or {}) or outlook.changes
+            return Preview(answer, changes, outlook.revised, is_outdated=True)
         return Preview(answer, changes=True)
 
     def _may_get_work(self) -> bool:
         """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
-        step = self._step
+        step, expected = self._step, self._probe.forecast.expected
         # `_source` is the file on the controller from which a call takes its content.
         sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
-        has_new_source = any(map(self._probe.journal.forecast(CONTROLLER).writes, sources))
-        if step.replacement or has_new_source:
+        if step.replacement or any(map(self._probe.journal.forecast(CONTROLLER).writes, sources)):
             return True
-        return will_be_disturbed(list(step.resources), self._probe.forecast.expected)
+        return self._probe.outlook.is_open or any(has_new_source(each, expected) for each in step.resources)
 
     def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
         """Return the variables of each loop item that the step stands for. `[{}]` keeps the item's own variables."""

@@ -22,6 +22,10 @@ if TYPE_CHECKING:
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""
+_REFRESH_OPTIONS = frozenset({
+    "allow_unauthenticated", "cache_valid_time", "expire-cache", "force_apt_get", "lock_timeout",
+    "update-cache", "update_cache", "update_cache_retries", "update_cache_retry_max_delay", "use", "use_backend",
+})  # fmt: skip
 
 
 def is_read(task: Task) -> bool:
@@ -56,15 +60,20 @@ def never_changed(task: Task) -> bool:
 
 
 def is_harmless(task: Task, args: ModuleOptions) -> bool:
-    """Whether `task` changes nothing, judging by its module, or by `changed_when: false` on a command."""
+    """Whether `task` changes nothing, judging by its module, or by `changed_when: false` on a command or refresh."""
     traits = traits_of(task.resolved_action)
     if is_read(task) or traits.waits or task.check_mode is True or is_temporary(task, args):
         return True
     if traits.name == "uri" and "dest" not in args:
         method = args.get("method", "GET")
         return never_changed(task) or (isinstance(method, str) and method.upper() in ("GET", "HEAD", "OPTIONS"))
-    is_command_or_third_party = traits.runs_command or not traits.name
-    return is_command_or_third_party and never_changed(task)
+    manages_nothing = traits.runs_command or not traits.name or _only_refreshes(traits.name, args)
+    return manages_nothing and never_changed(task)
+
+
+def _only_refreshes(module: str, args: ModuleOptions) -> bool:
+    """Whether a call of `module` does no more than refresh the lists of available packages."""
+    return module in ("apt", "dnf", "dnf5", "package", "yum") and bool(args) and _REFRESH_OPTIONS.issuperset(args)
 
 
 def is_temporary(task: Task, args: ModuleOptions) -> bool:

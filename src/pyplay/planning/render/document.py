@@ -205,9 +205,10 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
         "attributes": [],
     }
     loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
-    if resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
+    exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
+    if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
-    elif has_ledger and (reason := _why_irreversible(resource)):
+    elif exists_now and has_ledger and (reason := _why_irreversible(resource)):
         entry["irreversible"] = reason
     if hide is None:
         return entry

@@ -78,10 +78,10 @@ def _shown_totals_of(step: JsonObject) -> Counter[str]:
         return Counter(actions=totals.total())
     if step.get("quiet"):
         return Counter(rechecked=totals.total())
-    if totals and step["verdict"] == "change" and not step["replacement"]:
+    if totals and step["verdict"] in ("none", "change") and not step["replacement"]:
         totals = _totals_of({**step, "resources": previewed_resources(step)})
-        if totals["unsettled"]:  # of five packages, only the new one is listed
-            return Counter(unsettled=totals["unsettled"], rechecked=totals["may_change"])
+        if totals["unsettled"] or totals["remove"]:  # of five packages, only the new one is listed
+            totals["rechecked"] = totals.pop("may_change", 0)
     return totals
 
 
@@ -94,4 +94,4 @@ def _totals_of(step: JsonObject) -> Counter[str]:
     if step["verdict"] == "action":
         return Counter(actions=1)
     changes = [resource["change"] for resource in step["resources"]] or ["none"]
-    return Counter("may_change" if change == "none" else "unsettled" for change in changes)
+    return Counter({"none": "may_change", "remove": "remove"}.get(change, "unsettled") for change in changes)

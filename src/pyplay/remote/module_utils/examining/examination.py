@@ -8,7 +8,7 @@ the resources that it manages. During an apply, `approval.guard` compares that s
 from pyplay.remote.module_utils.examining.machine import identify
 from pyplay.remote.module_utils.module import LACKS, MACHINE, RESOURCES, Module, call_catching
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
-from pyplay.remote.module_utils.resources.target import make_entries
+from pyplay.remote.module_utils.resources.target import is_change, make_entries
 
 
 class SurveyedRun:
@@ -80,7 +80,10 @@ class SurveyedRun:
         for target in self.targets if check and self.module.terms.get("measure") else ():
             if target.wanted is None and target.identity + "/" in target.writes:
                 _measure(target)
-        return make_entries(self.targets, result, check, self.survey.has_side_effects)
+        entries = make_entries(self.targets, result, check, self.survey.has_side_effects)
+        for entry in filter(is_change, entries) if check and self.survey.exact else ():
+            entry["exact"] = True
+        return entries
 
 
 def _measure(target):

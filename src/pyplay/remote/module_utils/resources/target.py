@@ -99,6 +99,8 @@ class Target:
         if len(self.edit) > 1:
             entry["edit"] = [self.edit[0], self.edit[-1]]
         if check and after is not None:
+            if change == "none" and self.wanted is not None:
+                entry["wanted"] = sorted(self.wanted)
             if self.derived:
                 entry["derived"] = sorted(self.derived)
             if self.unknown:

@@ -1,0 +1,144 @@
+"""Judge what a probe has reported against the state that the earlier tasks are expected to leave.
+
+Say that one task writes a script, a second gives it the mode that it then has, and a third removes it. As the host is
+now, the first two create the file, and the third has nothing to do. In their turn, the second has nothing to do, and
+the third removes the file. That is what a plan shows. Like every expectation, it changes nothing that an apply checks.
+"""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, Change, Resource, text_digest
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.planning.model.forecast import Author, ExpectedChanges
+
+
+class _Open(Enum):
+    STATE = "not even whether the resource exists is known"
+
+
+_State: TypeAlias = "Attributes | _Open | None"
+"""The attributes that are known, or None if the resource does not exist."""
+
+
+class InTurn(NamedTuple):
+    """What an item is expected to do when its turn comes.
+
+    Attributes:
+        resources: All that it manages.
+        revised: Those of them to which it does something else than its probe has reported.
+        is_open: Whether one of them may change in a way that cannot be told.
+    """
+
+    resources: tuple[Resource, ...] = ()
+    revised: tuple[Resource, ...] = ()
+    is_open: bool = False
+
+    @property
+    def changes(self) -> bool | None:
+        """Whether the item changes a resource, or None if that is unknown."""
+        if any(resource.changes for resource in self.resources):
+            return True
+        return None if self.is_open else False
+
+
+def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> InTurn:
+    """Return what becomes of the resources that `author` has `probed`, after the earlier `changes`."""
+    resources: list[Resource] = []
+    revised: list[Resource] = []
+    is_open = False
+    for resource in probed:
+        if resource.change is Change.READ:
+            continue
+        state: _State = resource.before
+        for earlier in changes.affecting(resource, author):
+            state = _state_after(earlier, resource, state)
+        is_open |= state is _Open.STATE
+        if state is _Open.STATE or state is resource.before:
+            resources.append(resource)
+        else:
+            revised.append(_starting_from(state, resource))
+            resources.append(revised[-1])
+    return InTurn(tuple(resources), tuple(revised), is_open)
+
+
+def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State:
+    """Return the state in which the change `earlier` leaves `resource`, which was in `state`."""
+    if earlier.id == resource.id:
+        return _overlaid(state, earlier)
+    if kind_of(earlier.id.kind).is_part:
+        return _state_after_edit(earlier, resource, state)
+    if earlier.id.kind == "path" and earlier.after is None:  # its file, or a directory above it
+        return None
+    if earlier.id.kind == "path" and not earlier.rewrites:  # as for a new mode, also of a whole tree
+        is_in_tree = resource.id.kind == "path" and state is not None
+        return _without(state, *(set(earlier.after or ()) - {"type"})) if is_in_tree else state
+    if not earlier.members:
+        return _Open.STATE
+    if text_digest(resource.id.file)[:12] not in earlier.members:
+        return state
+    return {} if resource.id.kind == "path" and resource.after is None else _Open.STATE
+
+
+def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _State:
+    """Return the state of a file, or of one of its parts, after an `edit` of another part."""
+    if resource.id.kind == "path":
+        return _without(state, "content")
+    # A pattern that finds nothing to remove or replace now may match the new text.
+    selector = resource.id.identity.partition("#")[2]
+    searches = selector.startswith("edit:") or (resource.after is None and selector.startswith(("regexp:", "text:")))
+    return _Open.STATE if searches and edit.after is not None else state
+
+
+def _overlaid(state: _State, change: Resource) -> _State:
+    if change.after is None:
+        return None
+    known = {} if state is None or state is _Open.STATE else state
+    return {name: value for name, value in known.items() if name not in change.unknown} | dict(change.after)
+
+
+def _without(state: _State, *names: str) -> _State:
+    if state is None or state is _Open.STATE:
+        return state
+    return {name: value for name, value in state.items() if name not in names}
+
+
+def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
+    """Return the change that the task of `resource` makes if it finds `state`."""
+    if resource.after is None:
+        return replace(resource, change=Change.NONE if state is None else Change.REMOVE)
+    if state is None:
+        return replace(resource, change=Change.CREATE, before=None, after=_asked(resource))
+    asked = _asked(resource)
+    if "type" in resource.derived:  # as with `force: false`, they hold only for a file that the task itself creates
+        asked = {name: value for name, value in asked.items() if name not in resource.derived}
+    differs = any(state.get(name) != value for name, value in asked.items())
+    change = Change.UPDATE if differs or _may_do_more(resource) else Change.NONE
+    return replace(resource, change=change, before=state, after=asked)
+
+
+def _asked(resource: Resource) -> Attributes:
+    """Return the attributes that the task asks for. Of a resource that needs no change, a probe reports all."""
+    after = resource.after or {}
+    asks_for_all = resource.changes or resource.wanted is None or kind_of(resource.id.kind).is_part
+    names = after if asks_for_all else (*(resource.wanted or ()), *resource.derived)
+    return {name: after[name] for name in names if name in after and name != FILE_CONTENT}
+
+
+def _may_do_more(resource: Resource) -> bool:
+    """Whether the task may change `resource` even if that has all the attributes that the probe has predicted."""
+    kind = kind_of(resource.id.kind)
+    if not resource.changes or (kind.is_software and resource.change is Change.CREATE):
+        return False
+    if kind.is_part:  # its text is unknown if its file does not exist yet
+        return not resource.after
+    # The host chooses some attributes of a new resource, such as a user's id, but only once.
+    is_chosen_once = resource.change is Change.CREATE and resource.id.kind != "path"
+    return not (resource.exact or kind.is_software) or bool(resource.unknown and not is_chosen_once)
