@@ -34,6 +34,8 @@ HOST = os.environ.get("PYPLAY_LAB_HOST", "h2")
 ADDRESS = f"198.18.0.{10 + int(HOST[1:])}"
 BUILDER = ModuleBuilder(ModuleSearch(None, [str(FOLDER)]))
 CALLS: dict[str, Any] = yaml.safe_load((FOLDER / "calls.yml").read_text())
+UNTRIED = {"dnf5"}
+"""The modules without a case, because Debian lacks their program. `modules/test_dnf5.py` uses a stand-in."""
 _KEYS = {"setup", "expect", "race", "synonyms", "moves", "withdraws", "lab", "slow", "programs"}
 
 

@@ -199,16 +199,10 @@ dnf:
   slow: true
   programs: [dnf, rpmbuild, createrepo_c]
   setup: rpm_package a 1 b; rpm_package b 1
-  dnf: &packages {name: a, state: latest, installroot: $D/root, conf_file: $D/dnf.conf, releasever: "1", disable_gpg_check: true}
-  expect: &installed ["create package $D/root#a:*", "create package $D/root#b:*"]
+  dnf: {name: a, state: latest, installroot: $D/root, conf_file: $D/dnf.conf, releasever: "1", disable_gpg_check: true}
+  expect: ["create package $D/root#a:*", "create package $D/root#b:*"]
   synonyms: [{name: a-1-1.noarch, state: present}]
   moves: rpm_package a 2 b
-dnf5:
-  slow: true
-  programs: [dnf5, rpmbuild, createrepo_c]
-  setup: rpm_package a 1 b; rpm_package b 1
-  dnf5: *packages
-  expect: *installed
 
 returned by a module of others:
   setup: printf old >f

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from hosts import drive
-from resource_cases import BUILDER, CALLS, Caller, Machine, call_of, rows
+from resource_cases import BUILDER, CALLS, UNTRIED, Caller, Machine, call_of, rows
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.record.protocol import observing_call
@@ -120,7 +120,7 @@ def test_an_approved_version_that_is_gone_is_a_contradiction(machine: Machine) -
 def test_every_module_has_a_case_and_every_kind_has_synonyms() -> None:
     tables = {path.stem: BUILDER.build(path.stem).options for path in builtin_directory().glob("[a-z]*.py")}
     kinds = {name: table["resource"]["kind"] for name, table in tables.items() if "resource" in table}
-    assert kinds.keys() - {call_of(case)[0] for case in CALLS.values()} == {"find", "slurp", "stat"}
+    assert kinds.keys() - {call_of(case)[0] for case in CALLS.values()} == {"find", "slurp", "stat", *UNTRIED}
     assert {kinds.get(call_of(case)[0]) for case in CALLS.values() if "synonyms" in case} >= set(kinds.values())
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from resource_cases import CALLS, FOLDER, Machine, Project, call_of, rows
+from resource_cases import CALLS, FOLDER, UNTRIED, Machine, Project, call_of, rows
 
 from pyplay.actions.tables import read_table
 
@@ -65,4 +65,4 @@ def test_an_undo_reverts_the_destroy(machine: Machine, tmp_path: Path) -> None:
 
 
 def test_every_table_has_a_case() -> None:
-    assert playbooks().keys() == UNDOING
+    assert playbooks().keys() == UNDOING - UNTRIED
