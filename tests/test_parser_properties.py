@@ -110,6 +110,7 @@ def test_exclusions_apply_wherever_they_stand(included, excluded, separator):
 @seeded
 @given(made_of("all", "h1", "h*", "~", "(", "[", "]", "[0]", "[1:", "[-", ":", ",", "!", "&", "?"))
 @example("all[" + "9" * 5000 + "]")
+@example("~[[0]")
 def test_any_pattern_selects_known_hosts_once_or_is_refused(text):
     with suppress(AuthorError):
         names = list(select_names(INVENTORY, text))

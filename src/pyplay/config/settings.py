@@ -143,6 +143,9 @@ class Settings:
     read_only_tasks: str | None = own_setting(
         None, "The tasks that only read, so that plans may run them: one `ROLE : TASK NAME` on each line."
     )
+    plan_callbacks: tuple[str, ...] = own_setting(
+        (), "Callback plugins that may write files, run programs and connect while they set variables for a plan."
+    )
     max_prune: int = own_setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
     undo_runs: int = own_setting(0, "The runs with changes, per stack, that can still be undone; 0 for all.")
     workspace: str = own_setting("default", "The workspace of the ledger.")

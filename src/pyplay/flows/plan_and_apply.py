@@ -17,7 +17,7 @@ from pyplay.flows.loading import load
 from pyplay.planning.file.overrides import request_of
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import PlanText, summary
-from pyplay.run.opening import open_project, open_quietly
+from pyplay.run.opening import open_for_planning, open_project
 from pyplay.run.remembering import Remembering
 from pyplay.source.user_key import ensure_key, find_key
 from pyplay.startup.dataclass import dataclass, replace
@@ -81,7 +81,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
     from pyplay.planning.predict import making  # noqa: PLC0415
 
     if request.out is None:  # a plan that is never applied needs no snapshot
-        project, console = open_quietly(replace(request.run, planning=True, only_shown=True), caller)
+        project, console = open_for_planning(replace(request.run, only_shown=True), caller)
         watch(project, console)
         with console.logging_errors():
             made = _make(project, console, destroy=request.destroy)
@@ -173,7 +173,7 @@ def propose(
 
     reads = recorder.Recorder()
     with reads.installed():
-        project, console = open_quietly(replace(request, planning=True), caller)
+        project, console = open_for_planning(request, caller)
         reads.use_vault(project.vault)
         if watch is not None:
             watch(project, console)

@@ -17,8 +17,10 @@ from pyplay.plugins.api.command_line import command_line
 from pyplay.plugins.callbacks.console import Console as PluginConsole
 from pyplay.plugins.callbacks.dispatch import Callback
 from pyplay.plugins.callbacks.modules import register_modules
+from pyplay.plugins.callbacks.planned import PlannedCallback
 from pyplay.plugins.callbacks.reporter import CallbackReporter
 from pyplay.plugins.callbacks.warnings import DisplayWarnings
+from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.report.masking import mask_value
 from pyplay.source import inputs
@@ -75,16 +77,18 @@ class CallbackHost:
         shared_tasks: SharedTasks, log: int, parent: Parent,
     ) -> None:  # fmt: skip
         self._project, self._run, self._variables, self._shared_tasks = project, run, variables, shared_tasks
-        warn = partial(parent.tell, "warning")
+        tell = confined(None)(parent.tell)
+        warn = partial(tell, "warning")
         console.reporter = Fanout([_WarningsToController(warn)])
         project.store.follow(LogReader(log))
         self._display = project.plugins.plugin_env().display
         self._display.columns = console.output.width
-        self._console = PluginConsole(console.unlogged_output, project.settings, partial(parent.tell, "log"))
+        self._console = PluginConsole(console.unlogged_output, project.settings, partial(tell, "log"))
         self._warnings = DisplayWarnings(console.output, self._display)
         redirect(self._display, warn, self._console)
         register_modules(project.plugins, self._console, run, _cli_args(project), self._warnings.of_result)
-        self._file, self._callback, self._reporter = file, Callback(file, run, warn), Fanout()
+        self._callback = (PlannedCallback if run.options.planning else Callback)(file, run, warn)
+        self._file, self._reporter = file, Fanout()
 
     def load(self, named: bool, stdout: bool) -> bool:  # noqa: FBT001  # the controller passes positionally
         """Load the plugin, and return whether it should run. Raises AuthorError.
@@ -95,7 +99,7 @@ class CallbackHost:
             return False
         self._plugin_reporter = CallbackReporter(self._callback, self._run)
         self._reporter.add(self._plugin_reporter)
-        if stdout:
+        if stdout and not self._run.options.planning:
             self._warnings.activate()
             self._reporter.add(self._warnings)
             redirect(self._display, self._warnings.write, self._console)

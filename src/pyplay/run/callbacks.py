@@ -7,6 +7,7 @@ the plugins' side.
 
 from __future__ import annotations
 
+import atexit
 import sys
 from functools import partial, partialmethod
 from itertools import islice
@@ -22,6 +23,7 @@ from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter, missing_callback_warning
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.run.callback_host import CallbackHost, EventMessage
+from pyplay.source import inputs
 from pyplay.variables.codec import ValueCodec
 
 if TYPE_CHECKING:
@@ -33,9 +35,10 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.variables import LazyVariables
-    from pyplay.variables.log import LogWriter
+    from pyplay.variables.log import Delta, LogWriter
 
 _CONTINUES_WITHOUT = "the run continues without it"
+_PLANNED_EVENTS = ("run_started", "playbook_changed", "play_started", "task_started")
 
 
 def add_callbacks(
@@ -68,7 +71,7 @@ def add_callbacks(
     if not callbacks.processes:
         return None
     console.reporter.insert(1, callbacks)
-    if owns_stdout:
+    if owns_stdout and not project.options.planning:
         console.remove_reporter(console.choice.stdout)
     return callbacks
 
@@ -149,10 +152,10 @@ class CallbackProcesses(Reporter):
             self.warning(as_warning(error, _CONTINUES_WITHOUT))
         if process is not None and should_run:
             self.processes.append(process)
-            process.close_at_exit()
-            self._stdout = process if stdout else self._stdout
+            atexit.register(self._close, process, EXIT_SECONDS)
+            self._stdout = process if stdout and not project.options.planning else self._stdout
         elif process is not None:
-            process.close(EXIT_SECONDS)
+            self._remove(process, EXIT_SECONDS)
         self._show_warnings()
         return should_run
 
@@ -162,9 +165,12 @@ class CallbackProcesses(Reporter):
 
     def log(self, text: str) -> None:
         """Write a plugin's text into the log."""
-        self._console.log(text)
+        if not self._run.options.planning:
+            self._console.log(text)
 
     def _send(self, name: str, event: Any) -> None:
+        if self._run.options.planning and name not in _PLANNED_EVENTS:
+            return
         console, seconds = self._console, self._run.settings.plugin_timeout
         message = self._encode_event(name, event)
         console.erase_view()
@@ -172,6 +178,8 @@ class CallbackProcesses(Reporter):
         for process in list(self.processes):
             try:
                 for delta in process.call(f"the event {name}", "take", message, seconds=seconds):
+                    if delta.layer == "inventory" and not inputs.view().is_live:
+                        self._compare_with_plan(process.file.name, delta)
                     self._project.store.apply(delta)
                     self._log.append(delta)
             except AuthorError as error:
@@ -179,6 +187,16 @@ class CallbackProcesses(Reporter):
                 self.processes.remove(process)
                 self._remove(process, EXIT_SECONDS)
         self._show_warnings()
+
+    def _compare_with_plan(self, plugin: str, delta: Delta) -> None:
+        """A plan records a digest of each variable that `plugin` sets. Its apply notes those that have no record."""
+
+        def note(name: str) -> None:
+            self._project.callback_variables.setdefault(plugin, set()).add(name)
+
+        for change in delta.values.values():
+            for name, value in change["vars"].items():
+                inputs.constant(("callback", plugin, change["name"], name, value), partial(note, str(name)))
 
     def _encode_event(self, name: str, event: Any) -> bytes:
         """Encode an event for the plugins' processes, with the tasks and secrets that they do not have yet."""
@@ -194,8 +212,13 @@ class CallbackProcesses(Reporter):
             shared_tasks.learn(definition)
         return message
 
-    def _remove(self, process: PluginProcess, seconds: float) -> None:
+    def _close(self, process: PluginProcess, seconds: float) -> None:
+        if self._run.options.planning and process.alive:
+            process.kill()  # its exit handlers may report, too
         process.close(seconds)
+
+    def _remove(self, process: PluginProcess, seconds: float) -> None:
+        self._close(process, seconds)
         if process is self._stdout:  # this plugin printed the warnings, so another reporter must take over
             self._console.reporter.insert(1, QuietReporter(self._console.output))
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.run.console import Console
 from pyplay.run.project import Project
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -56,3 +57,15 @@ def open_quietly(request: RunRequest, caller: Caller, *, earlier: Project | None
     from pyplay.report.names import ReporterChoice  # noqa: PLC0415  # listings have nothing to report
 
     return open_project(request, caller, choose_reporters=lambda _: ReporterChoice("null"), earlier=earlier)
+
+
+def open_for_planning(request: RunRequest, caller: Caller) -> tuple[Project, Console]:
+    """Like `open_project`, for a plan. It reports no tasks, but needs the variables that callback plugins set."""
+    from pyplay.report.names import ReporterChoice, select_reporters  # noqa: PLC0415  # listings have nothing to report
+
+    def choose(settings: Settings) -> ReporterChoice:
+        return ReporterChoice(
+            "null", names=select_reporters(settings.stdout_callback, settings.callbacks_enabled).names
+        )
+
+    return open_project(replace(request, planning=True), caller, choose_reporters=choose)

@@ -83,6 +83,7 @@ class Project:
         for text in self.vault.masked_passwords():
             self.secrets.add(text)
         merging = self.settings.hash_behaviour == "merge"
+        self.callback_variables: dict[str, set[str]] = {}  # by plugin: those of which an apply's plan has no record
         self.reads = ReadLog()  # what the controller evaluates itself, such as the names of imports
         self.extra_vars_files: dict[str, str] = {}
         self.extra_vars = parse_extra_vars(

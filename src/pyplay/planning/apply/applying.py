@@ -39,7 +39,7 @@ from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.locks import Locks
@@ -159,12 +159,12 @@ def _items_from(project: Project, plan: Approvals, host: str, task_id: int, posi
 
 
 def _write_summary(project: Project, console: Console, applier: Applier, code: int) -> None:
-    console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in _summary_lines(applier, code)))
+    lines = (*_contradiction_lines(applier, project.callback_variables), *_summary_lines(applier, code))
+    console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in lines))
 
 
 def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
-    """Yield the summary: the hosts that stopped, what was not applied or not planned, and the counts."""
-    yield from _contradiction_lines(applier)
+    """Yield the summary: what was not applied or not planned, and the counts."""
     is_complete = True
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
@@ -181,14 +181,23 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     yield f"{heading}: {_format_counts(applier, code)}."
 
 
-def _contradiction_lines(applier: Applier) -> Iterator[str]:
-    """Yield where each contradicted host has stopped, and why."""
+def _contradiction_lines(applier: Applier, callback_variables: Mapping[str, Collection[str]]) -> Iterator[str]:
+    """Yield where each contradicted host has stopped, why, and what to do."""
+    if not applier.contradicted:
+        return
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
         # A contradiction ends a loop, so it is in the result of the last item.
         last_item = result.result.get("results", [result.result])[-1]
         reasons = ["(hidden by no_log)"] if result.private else last_item[CONTRADICTION]
         yield from (f"  {reason}" for reason in reasons)
+    for plugin, names in callback_variables.items():
+        yield f"The callback {plugin} has set values that it did not set for the plan: {', '.join(sorted(names))}."
+    if callback_variables:
+        yield "If it needs a program or a connection for that, name it in the setting plan_callbacks."
+        yield "A task that uses a value which differs each time needs a plain run."
+    else:
+        yield "Make a new plan."
 
 
 def _format_counts(applier: Applier, code: int) -> str:

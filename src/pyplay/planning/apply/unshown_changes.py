@@ -43,6 +43,8 @@ def _shown_as_changing(steps: Sequence[Step]) -> set[ResourceId]:
     """Return the resources for which the planned `steps` show a change, whether certain or only expected."""
     shown: set[ResourceId] = set()
     for step in steps:
+        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
+            shown.update(resource.id for resource in step.resources)
         shown.update(resource.id for resource in step.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
     return shown

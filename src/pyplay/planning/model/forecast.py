@@ -14,7 +14,7 @@ from itertools import count, islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Resource, ResourceId
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
 
@@ -47,7 +47,7 @@ class Effect:
     paths: tuple[str, ...] = ()
     marks: tuple[str, ...] = ()
     expected: tuple[Resource, ...] = ()
-    author: Author = Author("", "")  # noqa: RUF009  # immutable
+    author: Author = Author("", "")  # immutable
 
 
 OPAQUE = "opaque"
@@ -87,12 +87,14 @@ class ExpectedChanges:
     """The expected changes of one machine, in their order."""
 
     def __init__(self) -> None:
+        self.installs = False  # whether a package is installed, whose files a plan does not know
         self._positions = count()
         self._by_id: dict[tuple[str, ResourceId], list[_Expected]] = {}  # by endpoint and resource
         self._by_path: dict[str, list[_Expected]] = {}  # by written path; trees end with a slash
 
     def add(self, resource: Resource, author: Author) -> None:
         """Add the next change."""
+        self.installs |= resource.id.kind == "package" and resource.change is Change.CREATE
         change = _Expected(next(self._positions), author, resource)
         self._by_id.setdefault((resource.endpoint, resource.id), []).append(change)
         for path in resource.writes:

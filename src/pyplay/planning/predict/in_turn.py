@@ -57,7 +57,8 @@ def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author
     for resource in probed:
         if resource.change is Change.READ:
             continue
-        state: _State = resource.before
+        may_come_with_package = changes.installs and resource.id.kind == "path" and resource.before is None
+        state: _State = _Open.STATE if may_come_with_package else resource.before
         for earlier in changes.affecting(resource, author):
             state = _state_after(earlier, resource, state)
         is_open |= state is _Open.STATE
@@ -100,7 +101,7 @@ def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _Sta
 def _overlaid(state: _State, change: Resource) -> _State:
     if change.after is None:
         return None
-    known = {} if state is None or state is _Open.STATE else state
+    known: Attributes = {} if state is None or state is _Open.STATE else state
     return {name: value for name, value in known.items() if name not in change.unknown} | dict(change.after)
 
 

@@ -192,5 +192,5 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
 
 def has_new_source(resource: Resource, expected: Forecast) -> bool:
     """Whether the `expected` changes edit a file on the host from which the path `resource` is made."""
-    source_paths = set(resource.reads).difference(resource.writes)
+    source_paths = set(resource.reads).difference(resource.writes, [resource.id.identity + "/"])
     return resource.id.kind == "path" and any(map(expected.writes, source_paths))

@@ -104,7 +104,7 @@ class Reevaluation:
             return Preview(changes=True if is_command else None)
         if outlook.revised and step.verdict is not Verdict.ACTION and not step.replacement:
             changes = restarts(self._item.arguments or {}) or outlook.changes
-            return Preview(answer, changes, outlook.revised, is_outdated=True)
+            return Preview(None if answer.get("failed") else answer, changes, outlook.revised, is_outdated=True)
         return Preview(answer, changes=True)
 
     def _may_get_work(self) -> bool:

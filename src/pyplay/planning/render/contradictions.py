@@ -31,9 +31,7 @@ CONTRADICTION = "contradiction"
 
 def halting_result(lines: Sequence[str]) -> Result:
     """Return the result of the task at which a host stops. `lines` say how it differs from the plan."""
-    message = (
-        "The host no longer matches the plan, so this task and the remaining ones are not applied. Make a new plan."
-    )
+    message = "The host no longer matches the plan, so this task and the remaining ones are not applied."
     return {"failed": True, "changed": False, "msg": message, CONTRADICTION: list(lines)}
 
 

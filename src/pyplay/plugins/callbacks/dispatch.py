@@ -12,13 +12,14 @@ from pyplay.plugins.isolation.containment import PluginLostError, as_warning, co
 from pyplay.report.names import stdout_only_warning
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
+    from contextlib import AbstractContextManager
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.plugins.callbacks.run_access import RunAccess
     from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
 
-_START_EVENTS = ("playbook_on_start", "playbook_on_task_start", "playbook_on_handler_task_start")
+START_EVENTS = ("playbook_on_start", "playbook_on_task_start", "playbook_on_handler_task_start")
 
 
 class Callback:
@@ -38,15 +39,21 @@ class Callback:
 
         `named` says whether the settings list the plugin. `stdout` says whether it is the stdout callback.
         """
-        with contain_errors(self._file, "its setup", self._run.settings.plugin_timeout):
+        with self._step("its setup"):
             loaded = classes.load(self._file)
-            if not (stdout or self._runs_as_additional(loaded.cls, named=named)):
-                return False
-            self._plugin = loaded.create()
-            self._plugin.set_options(var_options=self._run.options.extra_vars)
-        return True
+            if self._runs(loaded.cls, named=named, stdout=stdout):
+                plugin = loaded.create()
+                plugin.set_options(var_options=self._run.options.extra_vars)
+                self._plugin = plugin
+        return self._plugin is not None
 
-    def _runs_as_additional(self, cls: Any, *, named: bool) -> bool:
+    def _step(self, name: str) -> AbstractContextManager[None]:
+        """Return the context of each call into the plugin."""
+        return contain_errors(self._file, name, self._run.settings.plugin_timeout)
+
+    def _runs(self, cls: Any, *, named: bool, stdout: bool) -> bool:
+        if stdout:
+            return True
         if getattr(cls, "CALLBACK_TYPE", None) == "stdout":
             if named:
                 self._warn(stdout_only_warning(self._file.name))
@@ -59,9 +66,13 @@ class Callback:
         Nothing is called if the plugin has set its `disabled` attribute.
         """
         plugin = self._plugin
-        if self._file.name == runner_pace.CALLBACK and event_name in _START_EVENTS:
-            owner, name = (plugin, "playbook_uuid") if event_name == _START_EVENTS[0] else (args[0], "_uuid")
+        if self._file.name == runner_pace.CALLBACK and event_name in START_EVENTS:
+            owner, name = (plugin, "playbook_uuid") if event_name == START_EVENTS[0] else (args[0], "_uuid")
             self._pacer.wait_for(getattr(owner, name, None))
+        self._deliver(event_name, args, kwargs)
+
+    def _deliver(self, event_name: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> None:
+        plugin = self._plugin
         for method in (f"v2_{event_name}", "v2_on_any"):
             if not getattr(plugin, "disabled", False) and hasattr(plugin, method):
                 arg_copies = [arg.clean_copy() if isinstance(arg, CallbackTaskResult) else arg for arg in args]
@@ -69,7 +80,7 @@ class Callback:
 
     def _call(self, method: str, args: list[Any], kwargs: Mapping[str, Any]) -> None:
         try:
-            with contain_errors(self._file, method, self._run.settings.plugin_timeout):
+            with self._step(method):
                 getattr(self._plugin, method)(*args, **kwargs)
         except PluginLostError:
             raise

@@ -13,6 +13,7 @@ from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.members import Host
 from pyplay.plugins.api.variables import for_plugin
+from pyplay.plugins.isolation.confinement import confined
 from pyplay.source.paths import is_file
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
@@ -72,6 +73,7 @@ class RunAccess:
         change_inventory(self.inventory, change)
         self.changes.append(change)
 
+    @confined(None)  # vars plugins and vault passwords are the project's business, not the callback's
     def _variables_of(self, host: str | None, play: Play | None, task: Task | None) -> dict[str, Any]:
         scope = self.variables.templar(host, play or self.plays[0], task).scope
         values = {name: scope.get(name) for name in scope.names() if name != "vars"}

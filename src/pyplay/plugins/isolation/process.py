@@ -58,7 +58,7 @@ class PluginProcess:
         self, file: PluginFile, plugin_env: PluginEnvironment, make: Callable[[Parent], Any], *,
         session: bool = False, may_print: bool = False,
     ) -> None:  # fmt: skip
-        self._file, self._parent_pid, self._is_busy = file, os.getpid(), False
+        self.file, self._parent_pid, self._is_busy = file, os.getpid(), False
         self.served: Any = plugin_env.display
         self._secrets = plugin_env.secrets
         try:
@@ -98,7 +98,7 @@ class PluginProcess:
             raise self._lost_error(f"{ending} in {step}") from None
         except TimeoutError:
             self.kill()
-            raise timeout_error(self._file, step, seconds, Origin(self._file.path)) from None
+            raise timeout_error(self.file, step, seconds, Origin(self.file.path)) from None
         inputs.view().add_records(records or {})
         for secret in secrets:
             self._secrets.add(secret)
@@ -135,7 +135,7 @@ class PluginProcess:
         return self._alive
 
     def _lost_error(self, what: str) -> PluginLostError:
-        file = self._file
+        file = self.file
         return PluginLostError.of("plugin-failed", f"the {file.kind} plugin '{file.name}' {what}", Origin(file.path))
 
 

@@ -10,8 +10,9 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure, AnsibleError
+from pyplay.plugins.isolation.confinement import Stopped
 from pyplay.plugins.network.commands import assumed_output, command_request
-from pyplay.plugins.network.gate import DryRun, Effect, Gate, Request, Stopped
+from pyplay.plugins.network.gate import DryRun, Effect, Gate, Request
 from pyplay.plugins.network.link import SessionLost
 
 if TYPE_CHECKING:

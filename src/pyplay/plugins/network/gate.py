@@ -11,6 +11,8 @@ from contextlib import ExitStack, contextmanager
 from enum import Enum, auto
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.plugins.isolation.confinement import Stopped
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
 
@@ -40,10 +42,6 @@ class Request(NamedTuple):
     def changes_device(self) -> bool:
         """Whether it may change more than the session."""
         return self.effect not in (Effect.READ, Effect.MODE, Effect.DISCARD)
-
-
-class Stopped(BaseException):
-    """The gate ends the module. It is a BaseException, because modules catch their own errors and go on."""
 
 
 class DryRun:

@@ -17,8 +17,8 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
+from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.loading.importer import Importer, compile_file
-from pyplay.plugins.network.confinement import confined
 from pyplay.plugins.network.in_process import ModuleCall, in_process_class
 
 if TYPE_CHECKING:

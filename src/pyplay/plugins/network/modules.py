@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
-from pyplay.plugins.network.confinement import confined
+from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.network.importing import BASIC
 from pyplay.shipping.result import CallResult
 from pyplay.source import inputs

@@ -13,9 +13,9 @@ from urllib.error import HTTPError
 
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.api.resolved_options import ResolvedOptions
+from pyplay.plugins.isolation.confinement import Stopped, confined
 from pyplay.plugins.network.cli import CliConnection, Shell
-from pyplay.plugins.network.confinement import confined
-from pyplay.plugins.network.gate import DryRun, Gate, Review, Stopped
+from pyplay.plugins.network.gate import DryRun, Gate, Review
 from pyplay.plugins.network.httpapi import HttpConnection, open_within
 from pyplay.plugins.network.link import SessionLost
 from pyplay.source.shapes import is_map

@@ -1,20 +1,19 @@
-"""Keep a module's dry run from acting outside its session.
+"""Keep the code of others from having side effects in a plan: a device's module in its dry run, or a callback.
 
-The gate sees only the session. But a module that is not in check mode may also write a file, start a program, or log
-in by itself. Python announces each of these as an audit event (PEP 578), at which the dry run is refused.
-This guards against ordinary modules. It is no sandbox for hostile ones, which run as the user anyway.
+Such code may write a file, start a program, or open a connection by itself. Python announces each of these as an audit
+event (PEP 578), at which the code is ended.
+This guards against ordinary plugins. It is no sandbox for hostile ones, which run as the user anyway.
 """
 
 from __future__ import annotations
 
 import os
 import sys
+import threading
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache
 from typing import TYPE_CHECKING, Any
-
-from pyplay.plugins.network.gate import Stopped
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -28,6 +27,10 @@ _WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT
 _refused: ContextVar[list[str] | None] = ContextVar("refused", default=None)
 
 
+class Stopped(BaseException):
+    """Ends a plugin's call. It is a BaseException, because plugins catch their own errors and go on."""
+
+
 @contextmanager
 def confined(refused: list[str] | None) -> Generator[None]:
     """Raise Stopped at this thread's side effects, and add their events to `refused`. None lifts that."""
@@ -38,6 +41,17 @@ def confined(refused: list[str] | None) -> Generator[None]:
         yield
     finally:
         _refused.reset(token)
+
+
+def confine_new_threads() -> None:
+    """Confine each thread that this process starts from now on. Python 3.11 has no audit event for that."""
+
+    def begin(*_: object) -> None:
+        sys.setprofile(None)
+        _refused.set([])
+
+    _install_hook()
+    threading.setprofile(begin)
 
 
 @cache

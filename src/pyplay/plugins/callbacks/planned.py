@@ -1,0 +1,54 @@
+"""Call a callback plugin for a plan, which needs the variables that it sets and nothing else.
+
+A plugin that reports to another system must not take the plan for a run. So it hears only of the starts of playbooks,
+plays and tasks, and each of its methods is ended before it writes a file, starts a program or opens a connection.
+"""
+
+from __future__ import annotations
+
+import builtins
+import os
+import sys
+from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plugins.callbacks.dispatch import START_EVENTS, Callback
+from pyplay.plugins.isolation.confinement import Stopped, confine_new_threads, confined
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+    from pyplay.plugins.loading.class_plugins import ClassPlugins
+
+
+class PlannedCallback(Callback):
+    """A callback plugin during planning. The setting `plan_callbacks` names those that may have side effects."""
+
+    def load(self, classes: ClassPlugins, *, named: bool, stdout: bool) -> bool:
+        """Silence the plugin's process, and load the plugin."""
+        nowhere = os.open(os.devnull, os.O_WRONLY)
+        for stream in (1, 2):
+            os.dup2(nowhere, stream)
+        sys.dont_write_bytecode = True
+        builtins.__import__ = confined(None)(builtins.__import__)  # libraries probe the system when they are imported
+        if not self._is_allowed:
+            confine_new_threads()
+        return super().load(classes, named=named, stdout=stdout)
+
+    @property
+    def _is_allowed(self) -> bool:
+        return self._file.name in self._run.settings.plan_callbacks
+
+    def _runs(self, cls: Any, *, named: bool, stdout: bool) -> bool:
+        may_set_variables = getattr(cls, "CALLBACK_TYPE", None) in (None, "aggregate", "stdout")
+        return (may_set_variables or self._is_allowed) and super()._runs(cls, named=named, stdout=stdout)
+
+    def send(self, event_name: str, *args: Any, **kwargs: Any) -> None:
+        """Pass on an event if it is the start of something."""
+        if event_name in START_EVENTS or event_name == "playbook_on_play_start":
+            self._deliver(event_name, args, kwargs)
+
+    @contextmanager
+    def _step(self, name: str) -> Generator[None]:
+        with super()._step(name), suppress(Stopped), confined(None if self._is_allowed else []):
+            yield

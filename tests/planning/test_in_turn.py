@@ -1,0 +1,71 @@
+"""A plan lists a task if it has something to do after the earlier ones."""
+
+import json
+import re
+import tarfile
+
+import pytest
+
+WORDS = "-i", "a,", "-c", "local", "site.yml"
+NEW, OLD = "d/new", "d/old"
+
+
+def copy(path, content="old\n", **options):
+    return {"copy": {"dest": "{{ playbook_dir }}/" + path, "content": content, **options}}
+
+
+def file(path, **options):
+    return {"file": {"path": "{{ playbook_dir }}/" + path, **options}}
+
+
+def line(path, **options):
+    return {"lineinfile": {"path": "{{ playbook_dir }}/" + path, **options}}
+
+
+UNPACK = {"unarchive": {"src": "x.tar", "dest": "{{ playbook_dir }}/d"}}
+ASK = {"command": "true", "register": "asked"}
+CASES = {
+    "scratch file": [copy(NEW), file(NEW, state="absent"), file(NEW, state="absent")],
+    "scratch directory": [file(NEW, state="directory"), copy(NEW + "/x"), file(NEW, state="absent")],
+    "undecided removal": [ASK, copy(NEW), file(NEW, state="absent") | {"when": "asked.rc == 0"}],
+    "same twice": [copy(NEW, mode="0600"), copy(NEW), file(NEW, mode="0600"), file(NEW, mode="0640")],
+    "directory twice": [file(NEW, state="directory"), copy(NEW + "/x"), file(NEW, state="directory")],
+    "recursive mode": [
+        file(NEW, state="directory", mode="0700"),
+        copy(NEW + "/x"),
+        file(NEW, recurse=True, mode="0700"),
+    ],
+    "put back": [copy(OLD, "new"), file(OLD, state="file"), copy(OLD)],
+    "mode put back": [file(OLD, mode="0600"), copy(OLD), file(OLD, mode="0644")],
+    "only if missing": [copy(NEW), copy(NEW, "other", force=False)],
+    "touch": [copy(NEW), file(NEW, state="touch")],
+    "edit overwritten": [line(OLD, line="more"), copy(OLD)],
+    "line twice": [line(OLD, line="more"), line(OLD, line="more"), line(OLD, line="old")],
+    "scratch line": [line(OLD, line="more"), line(OLD, line="more", state="absent")],
+    "line by pattern": [line(OLD, line="more"), line(OLD, regexp="^mo", state="absent")],
+    "line of a new file": [copy(NEW), line(NEW, line="old", state="absent")],
+    "gone with its directory": [file("d", state="absent"), file(OLD, state="absent")],
+    "unpacked": [UNPACK, file("d/top/x", state="absent"), file("d/top/y", state="absent")],
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("case", CASES)
+def test_the_listed_tasks_are_those_that_change_something(pyplay, tmp_path, case):
+    tasks = [{"name": f"t{number}", **task} for number, task in enumerate(CASES[case])]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
+    (tmp_path / OLD).chmod(0o644)
+    with tarfile.open(tmp_path / "x.tar", "w") as archive:
+        archive.add(tmp_path / OLD, "top/x")
+    planned, applied = pyplay("plan", *WORDS, "-o", "x.plan"), pyplay("apply", "x.plan")
+    changed = re.findall(r"TASK \[(t\d)\] \*+\nchanged", applied.out)
+    assert (applied.code, "not shown" in applied.out) == (0, False), applied.out
+    assert set(re.findall(r"  \[(t\d)", planned.out)) == set(changed), planned.out
+
+
+def test_a_missing_handler_is_an_error_only_if_it_is_expected_to_be_notified(pyplay):
+    for content, code in (("old\n", 0), ("new\n", 1)):
+        tasks = [ASK, copy(OLD, content) | {"notify": "{{ 'nobody' }}"}]
+        pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
+        planned = pyplay("plan", *WORDS)
+        assert (planned.code, "unknown-handler" in planned.err) == (code, True)
