@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import shutil
+import sqlite3
+from contextlib import closing
 
 import pytest
 from stored_data import ARCHIVES, VAULT, StoredData, can_mount
@@ -40,6 +42,18 @@ def test_drift_finds_an_edit(ledger) -> None:
     ledger.run("site", "drift")
     ledger.write("host/app/app.conf", "edited\n")
     assert "app.conf" in ledger.run("site", "drift", code=2)
+
+
+@pytest.mark.long
+def test_reading_leaves_the_ledger_to_its_release(data) -> None:
+    def version():
+        with closing(sqlite3.connect(data.root / "site/.pyplay/ledger.db")) as database:
+            return database.execute("SELECT version FROM pyplay_schema").fetchall()
+
+    before = version()
+    for words in (("ledger", "list"), ("ledger", "pull"), ("drift",), ("plan", "site.yml", "--prune", "-e", "port=81")):
+        data.run("site", *words)
+        assert version() == before, words
 
 
 def test_undo_restores_former_contents(ledger) -> None:

@@ -29,7 +29,7 @@ from pyplay.ledger.model import (
     Unreadable,
 )
 from pyplay.ledger.store import dump
-from pyplay.ledger.store.schema import MIGRATIONS, migrate
+from pyplay.ledger.store.schema import MIGRATIONS, prepare
 from pyplay.ledger.store.sqlite import check_local
 from pyplay.ledger.writer import Writer
 from pyplay.source.shapes import is_scope_name
@@ -172,14 +172,28 @@ def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: Ledger) ->
     ledger.write(Transaction(put=[ENTRY]))
     database, step = ledger.database, "CREATE TABLE later (data {bytes})"
     with pytest.raises(LedgerError):
-        migrate(database, [*MIGRATIONS, [step, "no statement"]])
-    migrate(database, [*MIGRATIONS, [step]])
+        prepare(database, [*MIGRATIONS, [step, "no statement"]])
+    prepare(database, [*MIGRATIONS, [step]])
     try:
         assert list(ledger.entries("web1")) == [FILE]
         with pytest.raises(LedgerError, match="this pyplay supports only up to"):
             ledger_at(database.location).lineage()
     finally:
         database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))
+
+
+def test_only_a_write_locks_older_releases_out(ledger: Ledger) -> None:
+    def version() -> int:
+        return ledger.database.query("SELECT version FROM pyplay_schema")[0][0]
+
+    ledger.write(Transaction(put=[ENTRY]))
+    backup = pulled(ledger)
+    for write in (lambda: dump.push(ledger, backup), lambda: ledger.write(Transaction(blobs={"a": b"a"}))):
+        ledger.database.execute("UPDATE pyplay_schema SET version = 3")
+        ledger.close()
+        assert (list(ledger.entries("web1")), pulled(ledger)[1:], version()) == ([FILE], backup[1:], 3)
+        write()
+        assert version() == len(MIGRATIONS)
 
 
 def test_the_file_is_private_and_made_by_the_first_write(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.ledger.errors import DroppedError, LedgerError
-from pyplay.ledger.store.schema import migrate
+from pyplay.ledger.store.schema import prepare
 from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
@@ -158,7 +158,7 @@ class Database(ABC):
     def _open(self) -> Any:
         self._connection = self._connect()
         try:
-            migrate(self)
+            prepare(self)
         except LedgerError:
             self.close()
             raise

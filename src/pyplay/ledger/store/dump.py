@@ -16,6 +16,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key
 from pyplay.ledger.receipts import valid_receipts
+from pyplay.ledger.store.schema import raise_version
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -74,6 +75,7 @@ def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -
         header = next(rows)
         with database.transaction(durable=True):
             _check_header(ledger, header, force=force)
+            raise_version(database)
             serial = max(header["serial"], ledger.serial() + 1)
             for table in (*_TABLES, "workspaces"):
                 database.execute(f"DELETE FROM pyplay_{table} WHERE workspace = ?", ledger.workspace)

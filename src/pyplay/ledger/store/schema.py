@@ -34,34 +34,34 @@ MIGRATIONS = (
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 
 
-def migrate(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> None:
-    """Run the migrations that `database` has not had yet, in one transaction.
+def prepare(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> None:
+    """Give `database` the tables and columns that reading needs, in one transaction.
 
-    Raises LedgerError if the database's schema is newer than all of them.
+    The later versions change only what rows hold. They wait for the first write, so that a reader does not lock older
+    releases out. Raises LedgerError if the database's schema is too new.
     """
-    if (version := _version(database)) == len(migrations):
+    readable = max(version for version, statements in enumerate(migrations, 1) if statements)
+    if database.has_schema() and _version(database, migrations) >= readable:
         return
-    try:
-        _migrate(database, migrations)
-    except LedgerError:
-        # If only the number would change, those who may not write can go on reading.
-        if not 0 < version < len(migrations) or any(migrations[version:]):
-            raise
-
-
-def _migrate(database: Any, migrations: Sequence[Sequence[str]]) -> None:
     with database.transaction():
-        version = _version(database)
-        if version > len(migrations):
-            message = (
-                f"the ledger {database.shown} has schema version {version}, but this pyplay supports only up to "
-                f"{len(migrations)}"
-            )
-            raise LedgerError.of("ledger-newer", message, help="upgrade pyplay")
+        version = _version(database, migrations) if database.has_schema() else 0
         for statement in (statement for step in migrations[version:] for statement in step):
             database.execute(statement.format(bytes=database.BYTES, clustered=database.CLUSTERED))
-        database.execute("UPDATE pyplay_schema SET version = ?", len(migrations))
+        database.execute("UPDATE pyplay_schema SET version = ?", max(version, readable))
 
 
-def _version(database: Any) -> int:
-    return database.query("SELECT version FROM pyplay_schema")[0][0] if database.has_schema() else 0
+def raise_version(database: Any) -> None:
+    """Mark `database` as holding this release's rows, in the transaction that writes some. Raises LedgerError."""
+    if _version(database, MIGRATIONS) < len(MIGRATIONS):
+        database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))
+
+
+def _version(database: Any, migrations: Sequence[Sequence[str]]) -> int:
+    version = database.query("SELECT version FROM pyplay_schema")[0][0]
+    if version > len(migrations):
+        message = (
+            f"the ledger {database.shown} has schema version {version}, but this pyplay supports only up to "
+            f"{len(migrations)}"
+        )
+        raise LedgerError.of("ledger-newer", message, help="upgrade pyplay")
+    return version

@@ -15,6 +15,7 @@ from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.model import WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
 from pyplay.ledger.receipts import recorded_calls, valid_receipts
+from pyplay.ledger.store.schema import raise_version
 from pyplay.ledger.store.sqlite import Sqlite
 
 if TYPE_CHECKING:
@@ -152,6 +153,7 @@ class Ledger:
     def execute(self, transaction: Transaction) -> None:
         """Like `write`, within a transaction of the database that the caller has begun."""
         database, workspace = self.database, self.workspace
+        raise_version(database)
         if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
             database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
         for table, kind in ((_ENTRIES, LedgerEntry), (_DOCUMENTS, Document)):
