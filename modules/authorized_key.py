@@ -15,7 +15,12 @@ TRAITS = {
 OPTIONS = {
     "options": {
         "user": {"type": "str", "required": True, "doc": "The user whose keys to manage."},
-        "key": {"type": "str", "required": True, "doc": "Public keys, one per line, or a URL to fetch them from."},
+        "key": {
+            "type": "str",
+            "required": True,
+            "nullable": True,
+            "doc": "Public keys, one per line, or a URL to fetch them from. Null stands for none.",
+        },
         "state": {
             "type": "str",
             "default": "present",
@@ -104,7 +109,9 @@ def locate_file(module):
 def requested_keys(module):
     """Return the keys in the `key` option, downloading them if the option is a URL."""
     args = module.args
-    text = args["key"]
+    if args["key"] is None and args["exclusive"]:
+        module.fail("key is null, so exclusive would remove all keys; to do that, pass an empty text")
+    text = args["key"] = args["key"] or ""
     if text.startswith(("http://", "https://", "ftp://", "file://")):
         from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs
 

@@ -18,3 +18,11 @@ def test_modes_are_set_only_when_a_key_changes(module, tmp_path):
     for line, expected in ((f"{key}1 one", (False, 0o750, 0o400)), (f"{key}2 two", (True, 0o700, 0o600))):
         changed = module("authorized_key", user=path.owner(), path=path, key=line)["changed"]
         assert (changed, tmp_path.stat().st_mode & 0o777, path.stat().st_mode & 0o777) == expected
+
+
+def test_a_null_key_adds_nothing_and_removes_nothing(module, tmp_path):
+    (path := tmp_path / "keys").write_text("ssh-rsa AAAA old\n")
+    given = {"user": getpass.getuser(), "path": path, "key": None, "manage_dir": False}
+    plain, exclusive = module("authorized_key", **given), module("authorized_key", **given, exclusive=True)
+    assert (plain["changed"], plain.get("failed", False), exclusive["failed"]) == (False, False, True)
+    assert path.read_text() == "ssh-rsa AAAA old\n"
