@@ -6,6 +6,7 @@ the apply's summary names it. An example is a `copy` whose `when` tests the outp
 
 from __future__ import annotations
 
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change, ResourceId
@@ -30,9 +31,12 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         return
     changed = [each for each in done.resources if each.changes]
     shown = _shown_as_changing(announced)
+    written = (PurePosixPath(path) for each in changed if each.id in shown for path in each.writes)
+    parents = {str(each) for path in written for each in (path, *path.parents)} if len(changed) > len(shown) else ()
     for resource in changed:
         may_have_new_id = resource.endpoint and shown  # the id of a new cloud resource is known only now
-        if resource.id not in shown and not may_have_new_id:
+        is_parent = resource.implied and resource.id.identity in parents  # it is made for what the plan has shown
+        if resource.id not in shown and not may_have_new_id and not is_parent:
             identity = HIDDEN if done.private else resource.id.identity
             yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):

@@ -8,10 +8,11 @@ the third removes the file. That is what a plan shows. Like every expectation, i
 from __future__ import annotations
 
 from enum import Enum
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, Change, Resource, text_digest
+from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource, text_digest
+from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -51,23 +52,27 @@ class InTurn(NamedTuple):
 
 def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> InTurn:
     """Return what becomes of the resources that `author` has `probed`, after the earlier `changes`."""
+    states = [(each, _state_of(each, changes, author)) for each in probed if each.change is not Change.READ]
+    created = [state for each, state in states if each.change is Change.CREATE and not each.implied]
+    comes_late = bool(created) and not any(state is None or state is _Open.STATE for state in created)
     resources: list[Resource] = []
-    revised: list[Resource] = []
-    is_open = False
-    for resource in probed:
-        if resource.change is Change.READ:
-            continue
-        may_come_with_package = changes.installs and resource.id.kind == "path" and resource.before is None
-        state: _State = _Open.STATE if may_come_with_package else resource.before
-        for earlier in changes.affecting(resource, author):
-            state = _state_after(earlier, resource, state)
-        is_open |= state is _Open.STATE
-        if state is _Open.STATE or state is resource.before:
+    for resource, state in states:
+        if comes_late and resource.implied and resource.change is Change.CREATE and resource.id.kind != "path":
+            resources.append(replace(resource, change=Change.NONE))  # only a new user gets a group, for example
+        elif state is _Open.STATE or state is resource.before:
             resources.append(resource)
         else:
-            revised.append(_starting_from(state, resource))
-            resources.append(revised[-1])
-    return InTurn(tuple(resources), tuple(revised), is_open)
+            resources.append(_starting_from(state, resource))
+    revised = tuple(new for new, (old, _) in zip(resources, states, strict=True) if new is not old)
+    return InTurn(tuple(resources), revised, is_open=any(state is _Open.STATE for _, state in states))
+
+
+def _state_of(resource: Resource, changes: ExpectedChanges, author: Author) -> _State:
+    may_come_with_package = changes.installs and resource.id.kind == "path" and resource.before is None
+    state: _State = _Open.STATE if may_come_with_package else resource.before
+    for earlier in changes.affecting(resource, author):
+        state = _state_after(earlier, resource, state)
+    return state
 
 
 def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State:
@@ -117,15 +122,25 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
         return replace(resource, change=Change.NONE if state is None else Change.REMOVE)
     if state is None:
         return replace(resource, change=Change.CREATE, before=None, after=_asked(resource))
-    asked = _asked(resource)
-    if "type" in resource.derived:  # as with `force: false`, they hold only for a file that the task itself creates
-        asked = {name: value for name, value in asked.items() if name not in resource.derived}
+    asked, found = _asked(resource), resource.before or {}
+    # The host chooses some attributes of a new resource, such as a user's id, but only once.
+    unknown = [] if resource.change is Change.CREATE and resource.id.kind != "path" else [*resource.unknown]
+    # The probe has worked out the `derived` attributes from the state that it has found.
+    for name in sorted(asked.keys() & resource.derived):
+        old, new = state.get(name), asked[name]
+        if "type" in resource.derived:  # as with `force: false`, they hold only for a file that the task itself creates
+            del asked[name]
+        elif is_list(old) and is_list(new):  # groups that are appended
+            asked[name] = [*old, *(each for each in new if each not in old)]
+        elif name not in DIGESTS and old not in (new, found.get(name)):
+            del asked[name]
+            unknown.append(name)
     differs = any(state.get(name) != value for name, value in asked.items())
-    change = Change.UPDATE if differs or _may_do_more(resource) else Change.NONE
-    return replace(resource, change=change, before=state, after=asked)
+    change = Change.UPDATE if differs or unknown or _may_do_more(resource) else Change.NONE
+    return replace(resource, change=change, before=state, after=asked, unknown=tuple(unknown))
 
 
-def _asked(resource: Resource) -> Attributes:
+def _asked(resource: Resource) -> dict[str, Any]:
     """Return the attributes that the task asks for. Of a resource that needs no change, a probe reports all."""
     after = resource.after or {}
     asks_for_all = resource.changes or resource.wanted is None or kind_of(resource.id.kind).is_part
@@ -136,10 +151,8 @@ def _asked(resource: Resource) -> Attributes:
 def _may_do_more(resource: Resource) -> bool:
     """Whether the task may change `resource` even if that has all the attributes that the probe has predicted."""
     kind = kind_of(resource.id.kind)
-    if not resource.changes or (kind.is_software and resource.change is Change.CREATE):
+    if not resource.changes or kind.is_software:
         return False
     if kind.is_part:  # its text is unknown if its file does not exist yet
         return not resource.after
-    # The host chooses some attributes of a new resource, such as a user's id, but only once.
-    is_chosen_once = resource.change is Change.CREATE and resource.id.kind != "path"
-    return not (resource.exact or kind.is_software) or bool(resource.unknown and not is_chosen_once)
+    return not resource.exact

@@ -156,7 +156,8 @@ class Previewer:
         async def render(function: Callable[..., Any], *arguments: Any) -> Any:
             return self._assumptions.call(function, *arguments)
 
-        known_args = {name: value for name, value in args.items() if name not in _OPTIONAL or unknown_in(value) is None}
+        optional = (*_OPTIONAL, "password") if action.name == "user" else _OPTIONAL
+        known_args = {name: value for name, value in args.items() if name not in optional or unknown_in(value) is None}
         diff = not self._step.private and (task.diff is None or read_boolean(task.diff) is True)
         call = extra_call(self._probe, templar, known_args, diff=diff)
         call = replace(call, remote=intercepted(call.remote, probe))

@@ -67,8 +67,8 @@ def shown_totals(document: JsonObject) -> Counter[str]:
 
 def previewed_resources(step: JsonObject) -> list[JsonObject]:
     """Return the resources of `step` as in its preview, which has the content that they only call unknown."""
-    previews = {resource["id"]: resource for resource in step.get("preview", ())}
-    return [{**previews.get(resource["id"], resource), "cause": resource["cause"]} for resource in step["resources"]]
+    previews = {(resource["kind"], resource["id"]): resource for resource in step.get("preview", ())}
+    return [{**previews.get((each["kind"], each["id"]), each), "cause": each["cause"]} for each in step["resources"]]
 
 
 def _shown_totals_of(step: JsonObject) -> Counter[str]:
