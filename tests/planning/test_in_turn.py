@@ -69,3 +69,10 @@ def test_a_missing_handler_is_an_error_only_if_it_is_expected_to_be_notified(pyp
         pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
         planned = pyplay("plan", *WORDS)
         assert (planned.code, "unknown-handler" in planned.err) == (code, True)
+
+
+def test_an_apply_names_the_command_that_would_stop_the_next_one_too(pyplay):
+    tasks = [{"name": "Stamp", "shell": f"echo $$ >{OLD}", "changed_when": False}, copy(OLD)]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
+    done = pyplay("apply", *WORDS, "--auto-approve")
+    assert (done.code, "to write nothing: Stamp." in done.out, "new plan" in done.out) == (6, True, False)

@@ -24,7 +24,7 @@ from pyplay.planning.apply.progress import ApplyProgress
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.model.steps import HostStatus, Plan, Step
+from pyplay.planning.model.steps import HostStatus, Plan, Step, Verdict
 from pyplay.planning.record.pending_handlers import write_pending
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
@@ -33,13 +33,14 @@ from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import stable_address
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.locks import Locks
@@ -159,7 +160,8 @@ def _items_from(project: Project, plan: Approvals, host: str, task_id: int, posi
 
 
 def _write_summary(project: Project, console: Console, applier: Applier, code: int) -> None:
-    lines = (*_contradiction_lines(applier, project.callback_variables), *_summary_lines(applier, code))
+    advice = _advice_lines(project, applier) if applier.contradicted else ()
+    lines = (*_contradiction_lines(applier), *advice, *_summary_lines(applier, code))
     console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in lines))
 
 
@@ -181,23 +183,40 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     yield f"{heading}: {_format_counts(applier, code)}."
 
 
-def _contradiction_lines(applier: Applier, callback_variables: Mapping[str, Collection[str]]) -> Iterator[str]:
-    """Yield where each contradicted host has stopped, why, and what to do."""
-    if not applier.contradicted:
-        return
+def _contradiction_lines(applier: Applier) -> Iterator[str]:
+    """Yield where each contradicted host has stopped, and why."""
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
         # A contradiction ends a loop, so it is in the result of the last item.
         last_item = result.result.get("results", [result.result])[-1]
         reasons = ["(hidden by no_log)"] if result.private else last_item[CONTRADICTION]
         yield from (f"  {reason}" for reason in reasons)
-    for plugin, names in callback_variables.items():
-        yield f"The callback {plugin} has set values that it did not set for the plan: {', '.join(sorted(names))}."
-    if callback_variables:
+
+
+def _advice_lines(project: Project, applier: Applier) -> Iterator[str]:
+    """Yield what to do about contradicted hosts. What the apply has caused itself would stop the next one, too."""
+    commands: list[Step] = []
+    for host, result in applier.contradicted.items():
+        steps = applier.plan.hosts[host].steps if host in applier.plan.hosts else ()
+        address = project.loader.tasks[result.task_id].address
+        position = next((number for number, step in enumerate(steps) if step.address == address), 0)
+        commands += filter(_is_unseen_command, steps[:position])
+    if project.callback_variables:
+        for plugin, names in project.callback_variables.items():
+            yield f"The callback {plugin} has set values that it did not set for the plan: {', '.join(sorted(names))}."
         yield "If it needs a program or a connection for that, name it in the setting plan_callbacks."
         yield "A task that uses a value which differs each time needs a plain run."
+    elif commands:
+        yield f"The plan took these earlier commands to write nothing: {_format_task_names(commands[::-1])}."
+        yield "If one has caused the difference, remove its `changed_when: false`. Otherwise, plan again."
     else:
         yield "Make a new plan."
+
+
+def _is_unseen_command(step: Step) -> bool:
+    """Whether `step` is a command that counts as no change, although the plan has not run it."""
+    is_unseen = step.harmless and step.verdict is Verdict.ACTION and not step.is_expected_idle
+    return is_unseen and traits_of(step.action).runs_command
 
 
 def _format_counts(applier: Applier, code: int) -> str:

@@ -58,7 +58,7 @@ class Effects:
         """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
         paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
         if paths:
-            marks = (UNSEEN,) if step.harmless else ()
+            marks = (UNSEEN,) if traits.never_changed(self.task) and not step.is_work else ()
             self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
         return bool(paths)
 

@@ -1,0 +1,39 @@
+"""Packages, users and services that several tasks of a plan touch."""
+
+import os
+import re
+
+import pytest
+
+pytestmark = pytest.mark.lab
+
+HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+SITE = """
+- hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - {name: Refresh, apt: {update_cache: true}, changed_when: false}
+    - {name: Ask, command: id, changed_when: false, check_mode: false, register: asked}
+    - {name: Mend, command: 'false', when: asked.rc != 0}
+    - {name: Install, apt: {name: demo}}
+    - {name: Install again, apt: {name: demo}}
+    - {name: Tidy, file: {path: /etc/demo.conf, state: absent}}
+    - {name: Add, user: {name: ann, group: users, groups: audio, append: true}}
+    - {name: Add again, user: {name: ann}}
+    - {name: Join, user: {name: ann, groups: video, append: true}}
+    - {name: Disable, service: {name: cron, enabled: false}}
+    - {name: Start, service: {name: cron, state: started}}
+"""
+
+
+def test_each_change_is_listed_once_and_a_refresh_is_no_work(lab):
+    lab("reset", HOST)
+    lab.write("site.yml", SITE)
+    words = "site.yml", "-i", lab.inventory(hosts=HOST)
+    applied = lab.pyplay("apply", *words, "--auto-approve")
+    listed = re.findall(r"(?m)  \[(.*)\]$", applied.out)
+    assert [*dict.fromkeys(listed)] == ["Refresh", "Install", "Tidy", "Add", "Join", "Disable"], applied.out
+    assert (applied.code, "not shown" in applied.out) == (0, False)
+    assert lab.pyplay("plan", *words, "--detailed-exitcode").code == 0
+    lab("reset", HOST)
