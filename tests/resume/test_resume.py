@@ -358,6 +358,12 @@ def test_pending_handlers_survive_a_kill_and_run_only_on_request(site):
     assert site.log() == {"a": ["restart"]}
 
 
+def test_a_long_result_survives(site):
+    site.stop(play({"command": "seq 30000", "register": "out"}, gate(), say("{{ out.stdout_lines[-1] }}")))
+    site.resume()
+    assert site.log() == {"a": ["30000"]}
+
+
 def test_a_checkpoint_is_private_and_holds_no_password(site):
     site.pyplay.write({"password": "vault-password-1", "secret.yml": "token: very-secret-token"})
     assert site.pyplay("vault", "encrypt", "--vault-password-file", "password", "secret.yml").code == 0
@@ -365,9 +371,9 @@ def test_a_checkpoint_is_private_and_holds_no_password(site):
     site.stop(play(*tasks, vars_files=["secret.yml"]), words=("--vault-password-file", "password"))
     (path,) = site.files("checkpoints")
     data = path.read_bytes()
-    assert (path.stat().st_mode & 0o777, data[:20]) == (0o600, b"pyplay checkpoint 3\n")
-    for damaged, reason in (data[:-1], "damaged"), (data.replace(b"3", b"4", 1), "a newer version"):
-        path.write_bytes(damaged)
+    assert (path.stat().st_mode & 0o777, b"very-secret" in data, b"vault-password-1" in data) == (0o600, False, False)
+    for damaged, reason in (b'"progress",4,"AAAA', "damaged"), (b'"progress",5,"', "a newer version"):
+        path.write_bytes(data.replace(b'"progress",4,"', damaged, 1))
         assert reason in site.refusal()
     path.write_bytes(data)
     shown = site.resume(path.name.partition(".")[0]).out

@@ -1,10 +1,12 @@
 """A resumed run keeps its settings, and asks if its hosts or its environment have changed."""
 
-import zlib
+import base64
+import json
 
 import pytest
 from stopping_site import gate, play, say
 
+from pyplay.history.journal import progress_rows
 from pyplay.source.user_key import find_key
 
 WHERE = say("{{ ansible_host }}")
@@ -87,7 +89,11 @@ def test_no_password_of_the_environment_is_stored(site):
     site.stop(play(check), TOKEN="hunter-4", PYPLAY_LEDGER="never", **secrets)
     (path,) = site.files("checkpoints")
     key = find_key(site.pyplay.environ).derive("checkpoint")
-    content = zlib.decompress(key.decrypt(path.read_bytes().partition(b"\n")[2], path.name.partition(".")[0]))
+    content, run = path.read_bytes(), path.name.partition(".")[0]
+    for number, (_, text) in enumerate(progress_rows(content)):
+        line = key.decrypt(base64.b64decode(text), f"{run} {number}")
+        assert json.loads(line)
+        content += line
     assert (b"postgresql://me@127" in content, b"hunter" in content) == (True, False)
     assert "the setting ledger_url held a password" in site.refusal(TOKEN="hunter-4")
     site.resume(TOKEN="hunter-4", PYPLAY_LEDGER_URL=ledger.replace("hunter", "new"))

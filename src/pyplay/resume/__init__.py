@@ -2,12 +2,12 @@
 
 This package decides which tasks a host runs again, from the results that the stopped run has recorded.
 
-Every plain run keeps a `journal` of its results. If the run stops, `stops` turns the journal into a checkpoint. A
-host's *steps* are its finished tasks. Its *places* are the tasks at which it goes on: they have failed, were running,
-or had left their work `uncommitted` in a device's session. A task that was sent and not answered is *in doubt*.
+Every plain run keeps a `journal` of its results. A host's *steps* are its finished tasks. Its *places* are the tasks at
+which it goes on: they have failed, were running, or had left their work `uncommitted` in a device's session. A task
+that was sent and not answered is *in doubt*.
 
-A run that is killed cannot save a checkpoint. So the `progress_log` writes each task into the run's log before it is
-sent, and each result when it has come. `recovery` makes the checkpoint from that log.
+The `progress_log` writes each task into the run's log before it is sent, and each result when it has come. Unless the
+run is killed, `stops` adds a conclusion. `recovery` makes the checkpoint from that log.
 
 To resume, the engine runs the playbooks from the start, while `replay` answers with the steps' results instead of
 running their tasks. Includes, blocks, batches, variables and notifications thus rebuild themselves.

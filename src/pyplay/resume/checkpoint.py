@@ -1,8 +1,10 @@
-"""Save a checkpoint in an encrypted file, and open such a file.
+"""Open the file of a stopped run.
 
-The file is the line `pyplay checkpoint FORMAT`, followed by two lines of `codec`'s JSON, compressed and encrypted with
-the user's key. The first is the *head*: the options, directory and settings. A killed run leaves its log instead, from
-which the checkpoint is recovered. Vault passwords are in neither, although encrypted values refer to them.
+It is the run's `progress_log`, whose first line is the *head*: the options, directory and settings. Vault passwords are
+not in it, although encrypted values refer to them.
+
+Up to format 3, a run that stopped in good order wrote the line `pyplay checkpoint FORMAT` instead, followed by the head
+and a whole checkpoint, compressed and encrypted.
 """
 
 from __future__ import annotations
@@ -16,12 +18,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.history.journal import progress_rows
-from pyplay.resume import checkpoint_files, codec, old_checkpoints
+from pyplay.resume import codec, old_checkpoints
 from pyplay.resume.model import FORMAT, KEY_PURPOSE, RUN_AGAIN
-from pyplay.resume.pending_files import write_private
-from pyplay.resume.progress_log import head_of
 from pyplay.resume.recovery import recover
-from pyplay.source.user_key import DecryptionError, ensure_key, find_key
+from pyplay.source.user_key import DecryptionError, find_key
 from pyplay.source.vault import VaultSecrets
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -31,7 +31,6 @@ if TYPE_CHECKING:
 
     from pyplay.resume.configuration import Configuration
     from pyplay.resume.model import Checkpoint
-    from pyplay.run.project import Project
     from pyplay.source.user_key import Key
 
 _HEADER = re.compile(rb"pyplay checkpoint (\d{1,9})\n")
@@ -81,14 +80,6 @@ def discard(path: Path) -> None:
         raise _unusable(run_id, f"it cannot be deleted ({error})") from error
 
 
-def save(project: Project, checkpoint: Checkpoint) -> None:
-    """Write the checkpoint of a run. Raises OSError, AuthorError if the key is unusable, and what `codec` raises."""
-    data = codec.dumps(head_of(project, checkpoint.environment)) + b"\n" + codec.dumps(checkpoint)
-    encrypted = ensure_key(os.environ).derive(KEY_PURPOSE).encrypt(zlib.compress(data, 1), project.run_id)
-    header = f"pyplay checkpoint {FORMAT}\n".encode()
-    write_private(checkpoint_files.directory(), checkpoint_files.name_for(project.run_id, project), header + encrypted)
-
-
 def open_file(path: Path) -> CheckpointFile:
     """Decrypt the checkpoint at `path`. Raises AuthorError."""
     run_id = path.name.partition(".")[0]
@@ -113,7 +104,8 @@ def open_file(path: Path) -> CheckpointFile:
 def _open_log(path: Path, run_id: str, log: bytes) -> CheckpointFile:
     rows = progress_rows(log)
     key = _key_for(run_id, rows[0][0])
-    head, *lines = (key.decrypt(binascii.a2b_base64(row[1]), f"{run_id} {number}") for number, row in enumerate(rows))
+    decrypted = (key.decrypt(binascii.a2b_base64(row[1]), f"{run_id} {number}") for number, row in enumerate(rows))
+    head, *lines = (line if line.startswith((b"[", b"{")) else zlib.decompress(line) for line in decrypted)
     if not lines:  # the first of them says which checkpoint the run had resumed
         raise _unusable(run_id, "the run was killed before its first task")
     return CheckpointFile(path, partial(_recovered, lines), **codec.loads(head, VaultSecrets()))

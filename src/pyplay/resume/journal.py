@@ -1,4 +1,4 @@
-"""The journal: what each host of a plain run has done so far. If the run stops, `stops` makes a checkpoint of it.
+"""The journal: what each host of a plain run has done so far. `progress_log` writes it down.
 
 The journal observes the engine. It adds an entry (`SentTask`) when a task is sent, and completes it with the result. An
 entry without a result is thus a task that may or may not have run.
@@ -64,8 +64,8 @@ class ProgressListener:
     def flush(self) -> None:
         """Called before a task is sent."""
 
-    def withdraw(self, *, is_replaced: bool = False) -> None:
-        """Called when the run has ended. `is_replaced` says that it has saved a checkpoint."""
+    def close(self) -> None:
+        """Called when the run has ended."""
 
 
 class ProgressJournal(ForwardingObserver):

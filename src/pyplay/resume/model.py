@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.contract.loop_progress import LoopProgress
     from pyplay.contract.messages import ItemResult, TaskResult
 
-FORMAT = 3
+FORMAT = 4
 """Raise this whenever a stored record changes, including the results of `contract.messages`."""
 KEY_PURPOSE = "checkpoint"
 RUN_AGAIN = "run the playbook again, with --run-pending-handlers"
@@ -107,7 +107,7 @@ class Checkpoint:
         secrets: The texts to mask, since the stored results may contain them.
         routes: Where the hosts and the delegates led; see `routes`.
         environment: The digests of the environment variables that lookups have read, by name.
-        was_killed: Whether this was recovered from a log. It then lacks the `routes`, and the hosts of later plays.
+        was_killed: Whether the log has no conclusion. It then lacks the `routes`, and the hosts of later plays.
     """
 
     steps: Mapping[str, Sequence[Step]]

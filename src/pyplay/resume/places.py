@@ -4,7 +4,7 @@ The place is not always the last task. Say that "Migrate" fails, and an `always`
 host goes on at "Migrate", and the cleanup counts as not done, since it must follow again. A failure that a `rescue` has
 handled is finished. Under the graph strategy, several tasks run at once, so a host may have several places.
 
-Of a task, this reads only `id`, `label` and `resolved_action`, so it works as well on the log of a killed run.
+Of a task, this reads only `id`, `label` and `resolved_action`, so it works as well on the log.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from pyplay.contract.messages import TaskResult
 from pyplay.playbook.model import Block
 from pyplay.playbook.walk import tasks_of, walk
 from pyplay.resume.fingerprints import step_address
-from pyplay.resume.model import Stop
 from pyplay.resume.uncommitted import reopen_uncommitted
 from pyplay.startup.dataclass import dataclass
 
@@ -83,16 +82,12 @@ class Division:
     has_recovered: bool
     has_lost_work: bool
 
-    def stop(self, description: str, pending: Mapping[str, str]) -> Stop:
-        """Return the host's stop, as yet without its places."""
-        return Stop(
-            description=description,
-            pending=dict(pending),
-            unstarted=self.unstarted,
-            uncertainties=self.uncertainties,
-            has_recovered=self.has_recovered,
-            has_lost_work=self.has_lost_work,
-        )
+    def describe(self, name: str = "") -> str:
+        """Say where the host has stopped. `name` is the rendered name of the `cause`, if that is known."""
+        if self.cause is not None:
+            return f"{_how_it_ended(self.cause)} at '{name or self.cause.task.label}'"
+        done = self.places or self.finished
+        return f"stopped after '{done[-1].task.label}'" if done else "stopped before its first task"
 
 
 def divide(host: str, entries: Sequence[SentTask], stages: Stages, *, has_failed: bool) -> Division:
@@ -140,7 +135,7 @@ def _must_run_again(entry: SentTask, last: SentTask, stages: Stages) -> bool:
     return entry.task.id not in stages.rescued and (entry is last or not entry.is_guarded)
 
 
-def how_it_ended(entry: SentTask) -> str:
+def _how_it_ended(entry: SentTask) -> str:
     """Return the word for a task that has stopped its host."""
     if entry.outcome is None:
         return "interrupted"

@@ -1,21 +1,23 @@
-"""Write the journal into the run's log while the run goes on, so that `recovery` can resume it after `kill -9`.
+"""Write the journal into the run's log while the run goes on. `recovery` makes the checkpoint from it.
 
 The log is written ahead: a task is in it before it is sent. A task that is not in the log has therefore not run, and
 one without a result is in doubt. If the log cannot keep that promise, it is withdrawn.
 
 Each line holds an encrypted list of events, and `recovery` has a method for each kind. Whatever is costly, such as the
-digests of variables and files, is left out. A run that stops in good order replaces its log by a whole checkpoint.
+digests of variables and files, is added only by a run that stops in good order (see `stops`).
 """
 
 from __future__ import annotations
 
 import binascii
 import os
+import zlib
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.events import Reporter
+from pyplay.contract.interrupts import UNINTERRUPTED
 from pyplay.contract.messages import TaskResult
 from pyplay.history.journal import JournalFile
 from pyplay.playbook.action_table import traits_of
@@ -23,32 +25,22 @@ from pyplay.resume import checkpoint_files, codec
 from pyplay.resume.configuration import configuration_of
 from pyplay.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
 from pyplay.resume.journal import ProgressListener
-from pyplay.resume.model import FORMAT, KEY_PURPOSE, Checkpoint
+from pyplay.resume.model import FORMAT, KEY_PURPOSE, Checkpoint, Step
 from pyplay.source import inputs
 from pyplay.source.user_key import ensure_key
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Mapping
+    from collections.abc import Iterator, Mapping
 
     from pyplay.contract.loop_progress import LoopProgress
     from pyplay.playbook.model import Task
     from pyplay.resume.journal import ProgressJournal
     from pyplay.resume.sent_task import SentTask
-    from pyplay.run.project import Project
     from pyplay.source.user_key import Key
 
-_MAX_BYTES = 256 * 1024 * 1024
-
-
-def head_of(project: Project, variables_read: Container[str]) -> dict[str, Any]:
-    """Return how the run was started. Both a log and a checkpoint begin with that."""
-    return {
-        "options": {**project.request.options(), "live": project.caller.live},
-        "directory": str(Path.cwd()),
-        "configuration": configuration_of(project.settings, variables_read),
-    }
+_MAX_PLAIN_BYTES = 64 * 1024  # a longer line is compressed
 
 
 class ProgressLog(ProgressListener, Reporter):
@@ -56,14 +48,17 @@ class ProgressLog(ProgressListener, Reporter):
 
     Writing begins with the first task that contacts a host, since until then a new run is as good as a resumed one.
     A run that has `resumed` a checkpoint begins at once, because its log is now the only copy of that.
+    Without `writes_ahead`, nothing is written unless the run stops.
     """
 
-    def __init__(self, journal: ProgressJournal, resumed: Checkpoint | None) -> None:
+    def __init__(self, journal: ProgressJournal, resumed: Checkpoint | None, *, writes_ahead: bool) -> None:
+        self._writes_ahead = writes_ahead
         self._journal, self._project = journal, journal.project
         self._fingerprints = Fingerprints(journal.context, journal.project.loader.plays)
         self._path: Path | None = None
         self._own_file: JournalFile | None = None
-        self._is_needed, self._is_withdrawn = resumed is not None, False
+        self._is_needed, self._has_stopped, self._is_closed = resumed is not None, False, False
+        self.error: Exception | None = None  # why the log is withdrawn
         self._events: list[list[Any]] = [["began", journal.began, resumed]]
         self._changed: dict[SentTask, str] = {}  # the entries to write, each with its host
         self._changed_hosts: set[str] = set()
@@ -73,7 +68,7 @@ class ProgressLog(ProgressListener, Reporter):
         self._tasks: set[int] = set()
         self._pending: dict[str, Mapping[str, str]] = {}
         self._variables: set[str] = set()
-        self._secret_count = self._line_count = self._size = 0
+        self._secret_count = self._line_count = 0
 
     def note(self, *event: Any) -> None:
         """Add an event for the next `flush`."""
@@ -101,16 +96,39 @@ class ProgressLog(ProgressListener, Reporter):
 
     def flush(self) -> None:
         """Write all that has changed as one line, so that a result is never in the log without its notifications."""
-        if not self._is_needed:
+        if not (self._has_stopped or (self._writes_ahead and self._is_needed)):
             return
-        if (self._events or self._changed_hosts) and not self._is_withdrawn:
-            try:
-                if not self._line_count:
-                    self._write(head_of(self._project, inputs.variables_read))
-                self._write([*self._events, *self._entries(), *self._handlers(), *self._surroundings()])
-            except Exception:  # noqa: BLE001  # results may hold anything, and the run must go on
-                self.withdraw()
-        self._events, self._changed, self._changed_hosts = [], {}, set()
+        with UNINTERRUPTED:
+            if (self._events or self._changed_hosts) and not self._is_closed:
+                try:
+                    if not self._line_count:
+                        self._write(self._head())
+                    self._write([*self._events, *self._entries(), *self._handlers(), *self._surroundings()])
+                except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must go on
+                    self.error = error
+                    self.close()
+            self._events, self._changed, self._changed_hosts = [], {}, set()
+
+    def catch_up(self) -> None:
+        """Write what has become of the tasks that were running when the run stopped."""
+        self._has_stopped = True
+        for host, entries in self._journal.entries.items():
+            for entry in entries:
+                if entry.outcome is None or entry is entries[-1] or entry not in self._numbers:
+                    self.entry_changed(host, entry)
+        self.flush()
+
+    def note_step(self, entry: SentTask, step: Step) -> None:
+        """Add the fingerprint of `entry`, as part of `step`."""
+        self.note("step", self._numbers.get(entry), step)
+
+    def _head(self) -> dict[str, Any]:
+        """Return how the run was started."""
+        return {
+            "options": {**self._project.request.options(), "live": self._project.caller.live},
+            "directory": str(Path.cwd()),
+            "configuration": configuration_of(self._project.settings, inputs.variables_read),
+        }
 
     def _entries(self) -> Iterator[list[Any]]:
         for entry, host in self._changed.items():
@@ -121,11 +139,12 @@ class ProgressLog(ProgressListener, Reporter):
                 flags = [entry.is_guarded, entry.is_recovering, entry.is_failing]
                 yield ["sent", str(host), entry.task.id, entry.batch, flags]
             number = self._numbers[entry]
-            if entry.loop is not self._loops.pop(entry, None):
+            has_ended = entry.outcome is not None or self._has_stopped
+            if entry.loop is not self._loops.pop(entry, None) or (has_ended and entry.doubt):
                 yield ["loop", number, entry.loop]
             if entry.loop is not None:
                 self._loops[entry] = entry.loop
-            if entry.outcome is not None:
+            if has_ended:
                 yield ["ended", number, _outcome(entry), entry.has_failed, entry.doubt, entry.uncommitted or None]
 
     def _task(self, task: Task) -> list[Any]:
@@ -163,19 +182,21 @@ class ProgressLog(ProgressListener, Reporter):
         return self._own_file
 
     def _write(self, value: object) -> None:
+        data = codec.dumps(value)
+        if len(data) > _MAX_PLAIN_BYTES:
+            data = zlib.compress(data, 1)
         # The line's number is authenticated too, so that a lost line is noticed.
-        encrypted = self._key.encrypt(codec.dumps(value), f"{self._project.run_id} {self._line_count}")
+        encrypted = self._key.encrypt(data, f"{self._project.run_id} {self._line_count}")
         self._line_count += 1
-        self._size += len(encrypted)
         self._file.add_progress(FORMAT, binascii.b2a_base64(encrypted, newline=False).decode())
-        if self._file.error is not None or self._size > _MAX_BYTES:
-            self.withdraw()
+        if self._file.error is not None:
+            raise self._file.error
 
-    def withdraw(self, *, is_replaced: bool = False) -> None:
-        """Write no more, and take the log from among the checkpoints, unless a whole one has its name by now."""
-        self._is_withdrawn = True
+    def close(self, *, keep: bool = False) -> None:
+        """Write no more. Unless `keep` is set, take the log from among the checkpoints."""
+        self._is_closed = True
         path, self._path = self._path, None
-        if path is not None and not is_replaced:
+        if path is not None and not keep:
             with suppress(OSError):
                 path.unlink()
         if self._own_file is not None:

@@ -1,7 +1,7 @@
-"""Make the checkpoint that a killed run could not save, from the events in its `progress_log`.
+"""Make the checkpoint of a run from the events in its `progress_log`.
 
-Nothing in the log says that a host had finished, so every host that had begun gets a stop. One that had finished finds
-no task left after its last step.
+A run that stops in good order concludes the log with its unfinished hosts, and with fingerprints. After a kill, nothing
+says that a host had finished, so each one that had begun gets a stop. One that had finished finds no task left.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 from pyplay.resume.fingerprints import DEFINITION
 from pyplay.resume.journal import names_set_by
 from pyplay.resume.model import Checkpoint, Step, Stop
-from pyplay.resume.places import Stages, divide, how_it_ended
+from pyplay.resume.places import Stages, divide
 from pyplay.resume.sent_task import SentTask
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
@@ -32,6 +32,14 @@ class _LoggedTask(NamedTuple):
     id: int
     label: str
     resolved_action: str
+
+
+class Ending(NamedTuple):
+    """How a host has stopped. It `has_failed` if no `rescue` has handled its failure."""
+
+    has_failed: bool
+    description: str
+    pending: Mapping[str, str]
 
 
 def recover(events: Iterable[Sequence[Any]]) -> Checkpoint:
@@ -59,13 +67,15 @@ class _Recovery:
         self._orders: dict[str, Sequence[str]] = {}
         self._secrets: list[str] = []
         self._environment: dict[str, str] = {}
+        self._steps: dict[SentTask, Step] = {}
+        self._endings: dict[str, Ending] | None = None  # None if the run was killed
 
     def on_began(self, began: float, resumed: Checkpoint | None) -> None:
         """Start from the checkpoint that the killed run had `resumed`, if any."""
         self._began, self._base = began, resumed or self._base
 
     def on_live(self, host: str, steps: Sequence[Step], places: Sequence[Step]) -> None:
-        """Note what still held of that checkpoint when `host` began to run tasks again."""
+        """Note what still held of that checkpoint when `host` began to run tasks again, or when the run stopped."""
         self._earlier[host] = steps, places
 
     def on_play(self, address: str, hosts: Sequence[str]) -> None:
@@ -106,7 +116,7 @@ class _Recovery:
         entry = self._sent[number]
         entry.outcome = (outcome[0], outcome[1], tuple(outcome[2])) if is_list(outcome) else outcome
         entry.has_failed, entry.uncommitted = bool(has_failed), uncommitted or {}
-        entry.doubt = doubt and "killed"  # the run has not lived to notify its handlers
+        entry.doubt = doubt
 
     def on_pending(self, host: str, pending: Mapping[str, str], labels: Mapping[str, str]) -> None:
         self._pending[host] = pending
@@ -118,12 +128,30 @@ class _Recovery:
     def on_environment(self, digests: Mapping[str, str]) -> None:
         self._environment.update(digests)
 
+    def on_step(self, entry: int, step: Step) -> None:
+        self._steps[self._sent[entry]] = step
+
+    def on_stopped(
+        self,
+        endings: Mapping[str, Sequence[Any]],
+        waiting: Mapping[str, Stop],
+        routes: Mapping[str, Mapping[str, str]],
+        environment: Mapping[str, str],
+    ) -> None:
+        """Conclude the log. The `waiting` hosts are still where the resumed run had left them."""
+        self._endings = {host: Ending(*ending) for host, ending in endings.items()}
+        self._base = replace(self._base, stops=waiting, routes=routes, environment=environment)
+
     def checkpoint(self) -> Checkpoint:
-        base = self._base
+        base, was_killed = self._base, self._endings is None
+        endings = self._endings_after_kill() if self._endings is None else self._endings
         steps, stops = dict(base.steps), dict(base.stops)
-        for host, entries in self._entries.items():
-            if entries or host not in steps:  # a host that has run nothing this time is still where it was
-                steps[host], stops[host] = self._steps_and_stop(host, entries)
+        for host in endings if was_killed else self._earlier:
+            earlier_steps, old_places = self._earlier.get(host, ((), ()))
+            finished = self._entries.get(host, [])
+            if host in endings:
+                finished, stops[host] = self._divide(host, finished, endings[host], old_places)
+            steps[host] = [*earlier_steps, *map(self._step, finished)]
         return Checkpoint(
             steps=steps,
             stops=dict(sorted(stops.items())),
@@ -135,26 +163,38 @@ class _Recovery:
             secrets=[*base.secrets, *self._secrets],
             routes=base.routes,
             environment={**self._environment, **base.environment},
-            was_killed=True,
+            was_killed=was_killed,
         )
 
-    def _steps_and_stop(self, host: str, entries: Sequence[SentTask]) -> tuple[list[Step], Stop]:
-        for entry in entries:
+    def _endings_after_kill(self) -> dict[str, Ending]:
+        for entry in self._sent:
+            entry.doubt = entry.doubt and "killed"  # the run has not lived to notify its handlers
             if entry.outcome is None:
                 entry.leave_unanswered("killed")
-        last = entries[-1] if entries else None
-        has_failed = last is not None and (last.is_failing or (last.has_failed and not last.is_guarded))
-        division = divide(host, entries, self._stages, has_failed=has_failed)
-        steps, old_places = self._earlier.get(host, ((), ()))
+        endings: dict[str, Ending] = {}
+        for host, entries in self._entries.items():
+            if entries or host not in self._base.steps:  # a host that has run nothing this time is still where it was
+                has_failed = any(last.is_failing or (last.has_failed and not last.is_guarded) for last in entries[-1:])
+                endings[host] = Ending(has_failed, "", self._pending.get(host, {}))
+        return endings
+
+    def _divide(
+        self, host: str, entries: Sequence[SentTask], ending: Ending, old_places: Sequence[Step]
+    ) -> tuple[list[SentTask], Stop]:
+        """Return the finished `entries` of an unfinished host, and its stop."""
+        division = divide(host, entries, self._stages, has_failed=ending.has_failed)
         reached = {self._step(entry).key for entry in entries}
         places = [replace(self._step(entry), outcome=None, doubt=entry.doubt) for entry in division.places]
-        places += [place for place in old_places if place.key not in reached]
-        if division.cause is not None:
-            description = f"{how_it_ended(division.cause)} at '{division.cause.task.label}'"
-        else:
-            description = f"stopped after '{last.task.label}'" if last else "stopped before its first task"
-        stop = replace(division.stop(description, self._pending.get(host, {})), places=places)
-        return [*steps, *map(self._step, division.finished)], stop
+        return division.finished, Stop(
+            description=ending.description or division.describe(),
+            places=[*places, *(place for place in old_places if place.key not in reached)],
+            pending=ending.pending,
+            unstarted=division.unstarted,
+            uncertainties=division.uncertainties,
+            has_recovered=division.has_recovered,
+            has_lost_work=division.has_lost_work,
+        )
 
     def _step(self, entry: SentTask) -> Step:
-        return replace(self._tasks[entry.task.id][1], outcome=entry.outcome, loop=entry.loop)
+        step = self._steps.get(entry) or self._tasks[entry.task.id][1]
+        return replace(step, outcome=entry.outcome, loop=entry.loop)

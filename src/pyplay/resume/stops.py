@@ -1,4 +1,4 @@
-"""After a run has stopped: work out where each host is, save a checkpoint, and tell the user how to go on.
+"""After a run has stopped: work out where each host is, conclude the log, and tell the user how to go on.
 
 The journal has only what is cheap to keep. What `resume` needs to notice later edits is computed here, once it is known
 to be needed: the fingerprints of the tasks, the hosts' addresses and the environment.
@@ -17,11 +17,12 @@ from typing import TYPE_CHECKING
 from pyplay.contract.messages import TaskResult
 from pyplay.playbook.action_table import traits_of
 from pyplay.resume import checkpoint_files
-from pyplay.resume.checkpoint import save
 from pyplay.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
 from pyplay.resume.journal import may_report_change, names_set_by, some_of
-from pyplay.resume.model import Checkpoint, Step, Stop
-from pyplay.resume.places import Stages, divide, how_it_ended
+from pyplay.resume.model import Step, Stop
+from pyplay.resume.places import Stages, divide
+from pyplay.resume.progress_log import ProgressLog
+from pyplay.resume.recovery import Ending
 from pyplay.resume.replay import Replay
 from pyplay.resume.routes import delegates_of, routes_of
 from pyplay.resume.unfinished import unfinished_hosts
@@ -40,15 +41,19 @@ _MAX_LINES = 20
 
 
 def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeeded: bool) -> None:
-    """Save the checkpoint and write the note. Under Ansible's program names, only keep the pending handlers.
+    """Conclude the log and write the note. Under Ansible's program names, only keep the pending handlers.
 
     A run that `has_succeeded` keeps only the hosts that it has left for later.
     """
     for host, task in journal.abandon_running():
         if console.history is not None:
             console.history().unanswered(host, task.id, task.label)
-    project, builder = journal.project, _CheckpointBuilder(journal)
-    stops = builder.stops()
+    has_progress = bool(journal.entries) or isinstance(journal, Replay)
+    log = journal.log if has_progress and isinstance(journal.log, ProgressLog) else None
+    if log is not None:
+        log.catch_up()
+    project, conclusion = journal.project, _Conclusion(journal)
+    stops = conclusion.stops()
     if has_succeeded:
         held = journal.held_hosts()
         stops = {host: stop for host, stop in stops.items() if host in held}
@@ -56,19 +61,18 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
     if journal.history is not None:
         journal.history.concluded(stops)
     checkpoint_files.tidy()
-    if project.caller.core_form or not stops or not (journal.entries or isinstance(journal, Replay)):
+    if log is None or not stops:
         return
     try:
-        save(project, builder.checkpoint(stops))
-        journal.log.withdraw(is_replaced=True)
+        conclusion.write(log, stops)
         # Only a terminal gets the id, so that equal runs write equal text to pipes.
         command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
-        advice = [f"To go on from there: {command}", *builder.old_values(command)]
+        advice = [f"To go on from there: {command}", *conclusion.old_values(command)]
     except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must keep its own outcome
         advice = [f"This run cannot be resumed, because its checkpoint was not saved: {error}"]
     hosts_by_line: dict[str, list[str]] = {}
     for host, stop in stops.items():
-        handlers = ", ".join(builder.handler_labels.get(key, key) for key in stop.pending)
+        handlers = ", ".join(conclusion.handler_labels.get(key, key) for key in stop.pending)
         line = stop.description + (f"; pending handlers: {handlers}" if handlers else "")
         hosts_by_line.setdefault(line, []).append(host)
     lines = [f"  {some_of(hosts)}: {line}" for line, hosts in hosts_by_line.items()]
@@ -79,8 +83,8 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
         console.remark("\n".join(["Unfinished hosts:", *lines, *advice]))
 
 
-class _CheckpointBuilder:
-    """Makes the checkpoint of `journal`."""
+class _Conclusion:
+    """What the log of `journal` gets when the run stops in good order."""
 
     def __init__(self, journal: ProgressJournal) -> None:
         self._journal, self._context, self._plays = journal, journal.context, journal.project.loader.plays
@@ -97,9 +101,9 @@ class _CheckpointBuilder:
         resumed, labels = self._resumed, self._journal.files.labels
         return {**resumed.checkpoint.handler_labels, **labels} if resumed else labels
 
-    def stops(self) -> dict[str, Stop]:
-        """Return the unfinished hosts. The `places` of their stops are filled in by `checkpoint`."""
-        stops = {
+    def stops(self) -> dict[str, Ending | Stop]:
+        """Return how each unfinished host has ended, or else its stop from the resumed run."""
+        stops: dict[str, Ending | Stop] = {
             host: self._stop(host, upcoming)
             for host, upcoming in unfinished_hosts(self._journal, self._context).items()
         }
@@ -119,18 +123,16 @@ class _CheckpointBuilder:
         cursor = resumed.cursors[host]
         return replace(stop, run="", places=[place for place in stop.places if place.key not in cursor.dropped_places])
 
-    def _stop(self, host: str, upcoming: str) -> Stop:
+    def _stop(self, host: str, upcoming: str) -> Ending:
         entries, has_failed = self._journal.entries.get(host, ()), not upcoming or self._is_failing(host)
         division = divide(host, entries, self._stages, has_failed=has_failed)
         self._kept[host], self._places[host] = division.finished, division.places
         self._complete_notifications(host, division.unanswered)
-        description = upcoming
         if division.cause is not None:
-            description = f"{how_it_ended(division.cause)} at '{self._shown_name(division.cause, host)}'"
-        elif not upcoming:
-            done = division.places or division.finished
-            description = f"stopped after '{done[-1].task.label}'" if done else "stopped before its first task"
-        return division.stop(description, self._journal.pending.of(host))
+            description = division.describe(self._shown_name(division.cause, host))
+        else:
+            description = upcoming or division.describe()
+        return Ending(has_failed, description, dict(self._journal.pending.of(host)))
 
     def _shown_name(self, entry: SentTask, host: str) -> str:
         """Return the task's name as its banner had it. A host's data may be part of it."""
@@ -202,41 +204,46 @@ class _CheckpointBuilder:
                 f"To get a new one: {command} --from {shlex.quote(str(start))}"
             )
 
-    def checkpoint(self, stops: dict[str, Stop]) -> Checkpoint:
-        """Return the checkpoint with these `stops`."""
+    def write(self, log: ProgressLog, stops: Mapping[str, Ending | Stop]) -> None:
+        """Add the fingerprints and `stops` to the log, and keep it. Raises the error that has made the log unusable."""
         journal, resumed = self._journal, self._resumed
         known = [*(host for _, hosts in journal.plays for host in hosts), *stops]
-        steps: dict[str, Sequence[Step]] = {}
+        hosts = dict.fromkeys([*known, *(resumed.checkpoint.steps if resumed else ())])
         produced = {
             name for entries in journal.entries.values() for entry in entries for name in names_set_by(entry.outcome)
         }
         produced.update(resumed.checkpoint.produced if resumed else ())
-        for host in dict.fromkeys([*known, *(resumed.checkpoint.steps if resumed else ())]):
-            if resumed and resumed.is_held(host):
-                steps |= {host: resumed.checkpoint.steps[host]} if host in resumed.checkpoint.steps else {}
-                continue
-            earlier, kept = resumed.kept_steps(host) if resumed else [], self._kept.get(host, [])
-            fingerprint = partial(self._fingerprints.of, host=host, produced=produced, ended=journal.began)
-            refreshed = [
-                replace(step, fingerprint=fingerprint(task), unchanged_since=None) if task else step
-                for step, task in earlier
-            ]
-            steps[host] = [*refreshed, *(self._step(entry, host, produced) for entry in kept)]
-            if host in stops and (places := self._places.get(host)):
-                stops[host] = replace(stops[host], places=[self._place(entry, host, produced) for entry in places])
-        routes, environment = self._surroundings(steps)
-        return Checkpoint(
-            steps=steps,
-            stops=stops,
-            last_play=journal.plays[-1][0].address if journal.plays else "",
-            produced=frozenset(produced),
-            handler_labels=self.handler_labels,
-            answers={key: value for key, value in journal.answers.items() if key not in journal.private_answers},
-            orders=journal.orders,
-            secrets=journal.without_passwords(journal.project.secrets),
-            routes=routes,
-            environment=environment,
-        )
+        for host in hosts:
+            if not (resumed and resumed.is_held(host)):
+                self._note_fingerprints(log, host, produced)
+        endings = {host: [*stop] for host, stop in stops.items() if isinstance(stop, Ending)}
+        waiting = {host: stop for host, stop in stops.items() if isinstance(stop, Stop)}
+        log.note("stopped", endings, waiting, *self._surroundings(hosts))
+        log.flush()
+        log.close(keep=True)
+        if log.error is not None:
+            raise log.error
+
+    def _note_fingerprints(self, log: ProgressLog, host: str, produced: set[str]) -> None:
+        fingerprint = partial(self._fingerprints.of, host=host, produced=produced)
+        earlier = [
+            replace(step, fingerprint=fingerprint(task, ended=self._journal.began), unchanged_since=None)
+            if task
+            else step
+            for step, task in (self._resumed.kept_steps(host) if self._resumed else ())
+        ]
+        log.note("live", host, earlier, [])
+        places = self._places.get(host, [])
+        for entry in (*self._kept.get(host, ()), *places):
+            task, is_place = entry.task, entry in places
+            step = Step(
+                address=step_address(task, self._plays),
+                label=str(task.label),
+                include_items=include_items(task),
+                fingerprint=fingerprint(task, ended=entry.ended, with_loop=not is_place),
+                namesakes=self._fingerprints.namesakes(task) if is_place else (),
+            )
+            log.note_step(entry, step)
 
     def _surroundings(self, hosts: Iterable[str]) -> tuple[dict[str, Mapping[str, str]], dict[str, str]]:
         """Return the routes and the environment. For held hosts, the user has yet to confirm what has changed."""
@@ -251,20 +258,3 @@ class _CheckpointBuilder:
             {**routes_of(journal, hosts.union(old.routes).difference(held)), **held},
             {**environment, **old.environment} if resumed.held_hosts() else environment,
         )
-
-    def _step(self, entry: SentTask, host: str, produced: set[str]) -> Step:
-        task, outcome = entry.task, entry.outcome
-        return Step(
-            address=step_address(task, self._plays),
-            label=str(task.label),
-            include_items=include_items(task),
-            fingerprint=self._fingerprints.of(task, host, produced, entry.ended),
-            outcome=replace(outcome, attachments=None, debugger=None) if isinstance(outcome, TaskResult) else outcome,
-            loop=entry.loop,
-        )
-
-    def _place(self, entry: SentTask, host: str, produced: set[str]) -> Step:
-        namesakes = self._fingerprints.namesakes(entry.task)
-        fingerprint = self._fingerprints.of(entry.task, host, produced, entry.ended, with_loop=False)
-        step = self._step(entry, host, produced)
-        return replace(step, outcome=None, fingerprint=fingerprint, namesakes=namesakes, doubt=entry.doubt)

@@ -1,7 +1,7 @@
 """Keep a journal around a plain run, and leave a checkpoint if the run stops.
 
-This is where a run enters the package: `flows.plain_run` wraps the engine in `tracked`. The checkpoint is saved in a
-`finally`, so that Ctrl-C and errors in the playbook leave one, as a failed task does.
+This is where a run enters the package: `flows.plain_run` wraps the engine in `tracked`. The log is concluded in a
+`finally`, so that Ctrl-C and errors in the playbook leave a checkpoint, as a failed task does.
 """
 
 from __future__ import annotations
@@ -45,12 +45,12 @@ def tracked(
 def concluding(
     journal: ProgressJournal, console: Console, applies: HandlersOfApplies | None, resumed: Checkpoint | None = None
 ) -> Generator[None]:
-    """Log the progress during the block. Then save a checkpoint, or delete those that a success makes obsolete."""
+    """Log the progress during the block. Then keep the log, or delete the checkpoints that a success makes obsolete."""
     journal.attach(console.history() if console.history else None, applies)
-    if not (journal.is_dry or journal.project.caller.core_form or is_root_in_users_home()):
+    if not (journal.is_dry or journal.project.caller.core_form):
         from pyplay.resume.progress_log import ProgressLog  # noqa: PLC0415  # it imports the engine
 
-        journal.log = log = ProgressLog(journal, resumed)
+        journal.log = log = ProgressLog(journal, resumed, writes_ahead=not is_root_in_users_home())
         console.reporter.add(log)
         log.flush()
     has_ended = False
@@ -68,6 +68,6 @@ def concluding(
             from pyplay.resume.stops import conclude_stopped  # noqa: PLC0415  # most runs succeed
 
             conclude_stopped(journal, console, has_succeeded=has_succeeded)
-        journal.log.withdraw()
+        journal.log.close()
         if applies is not None:
             applies.save()
