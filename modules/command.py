@@ -6,6 +6,7 @@ from pyplay.remote.module_utils import commands
 
 TRAITS = {
     "text": "command",
+    "confidential": ("stdin",),
     "shown": "output",
     "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines", "cmd", "start", "end", "delta"),
     "touches": {"writes": ("creates", "removes"), "reads": ("chdir",)},

@@ -2,7 +2,7 @@
 
 import re
 
-TRAITS = {"makes": (), "touches": {"database": "packages"}}
+TRAITS = {"makes": (), "touches": {"database": "packages"}, "confidential": ("value",)}
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "aliases": ["pkg"], "doc": "The package."},

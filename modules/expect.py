@@ -10,6 +10,7 @@ from pyplay.remote.module_utils.module import missing_path
 
 TRAITS = {
     "text": "command",
+    "confidential": ("responses",),
     "result_keys": ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines", "cmd", "start", "end", "delta"),
     "touches": {"writes": ("creates", "removes"), "reads": ("chdir",)},
 }

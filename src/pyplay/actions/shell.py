@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 
 TRAITS = {
     "text": "command",
+    "confidential": ("stdin",),
     "passes_async": True,
     "ahead": "command",
     "harmless": True,

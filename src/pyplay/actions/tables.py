@@ -15,6 +15,7 @@ from __future__ import annotations
 import ast
 import os
 from dataclasses import field
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.normal import module_name
@@ -115,6 +116,19 @@ def action_path(file: str) -> str:
 def with_module_options(action_spec: Mapping[str, Any]) -> dict[str, Any]:
     """Return an action's table, merged with the table of the built-in module that it extends."""
     return _merge_tables(action_spec, read_table(builtin_directory() / f"{action_spec['extends']}.py") or {})
+
+
+@cache
+def builtin_table(short: str) -> OptionTable:
+    """Return all options of the built-in module and action named `short`. Any other name has none."""
+    of_module = read_table(builtin_directory() / f"{short}.py") if short.isidentifier() else None
+    of_action = action_table(short) if short else None
+    if of_action and "extends" in of_action:
+        of_action = with_module_options(of_action)
+    options: dict[str, Any] = {}
+    for table in filter(None, (of_module, of_action)):
+        options |= options_in(table)
+    return OptionTable.of({"options": options})
 
 
 class OptionTables:

@@ -24,6 +24,7 @@ from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.record.state_reader import SECRET, MachineState, StateReader, deciding_claim
+from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
@@ -53,6 +54,7 @@ def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, A
             attribute["found"] = mask_value(attribute["found"], project.secrets.mask)
         for resource in host_report["drifted"]:
             resource["diff"] = _shown_diff(project, resource["diff"])
+    document |= host_groups(document["hosts"], project.inventory, project.secrets.mask)
     return {**document, "hides_old_text": True} if project.secret_files.has_hidden else document
 
 

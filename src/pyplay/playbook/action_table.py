@@ -111,6 +111,7 @@ class ActionTraits:
             records these names. By default, they are the paths that the action writes.
         observed: The options, separated by spaces, whose whole effect shows in the attributes of the call's
             resources, or that have none. See `is_observed`.
+        confidential: The options that often hold a password, although they lack `no_log`. A plan hides their values.
         moving_source: The source can change while the arguments stay the same, like a URL or a git branch.
         exact_check: Check mode is cheap. If there is nothing to change, it returns the same result as a real run.
     """
@@ -156,6 +157,7 @@ class ActionTraits:
     downloads_file: bool = False
     named_by: tuple[str, ...] = ()
     observed: str = ""
+    confidential: tuple[str, ...] = ()
     moving_source: bool = False
     exact_check: bool = False
 

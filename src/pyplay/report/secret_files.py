@@ -64,6 +64,10 @@ class SecretFiles:
                     self._layouts[digest] = entry.layout
             self.scopes_read.add(scope)
 
+    def includes(self, names: Iterable[str]) -> bool:
+        """Whether one of `names` is known to be such a file."""
+        return self.covers_all or not self._names.isdisjoint(names)
+
     def covers(self, diff: Diff, names: Collection[str] = (), related: Collection[str] = ()) -> bool:
         """Whether `diff` is about such a file, which is then remembered.
 
@@ -73,9 +77,8 @@ class SecretFiles:
         header = str(diff.get("before_header", "")).removesuffix(" (content)")
         own_names = {header, *names} - {"/dev/null"}
         is_secret = texts and (
-            self.covers_all
-            or diff.get(HAD_SECRET)
-            or not self._names.isdisjoint((*own_names, *related))
+            diff.get(HAD_SECRET)
+            or self.includes((*own_names, *related))
             or (self._layouts and not self._layouts.keys().isdisjoint(map(_digest, texts)))
             or any(map(self._secrets.spans, texts))
             or (self._secrets and "after" not in diff)  # the new content is binary or large, and may be a secret

@@ -26,7 +26,7 @@ from pyplay.planning.apply.changed_reads import both_values, flipped, relevant, 
 from pyplay.planning.model.steps import WHOLE_TASK
 from pyplay.planning.model.values import differences, is_known, to_stored
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
-from pyplay.planning.render.document import SUBJECTS
+from pyplay.planning.render.arguments import SUBJECTS
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
 from pyplay.playbook.action_table import traits_of

@@ -8,18 +8,15 @@ Modules know nothing of the rule, so `lifecycle.item` first tries the call in ch
 from __future__ import annotations
 
 import copy
-from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionRefused
-from pyplay.actions.spec import names_in, options_in
-from pyplay.actions.tables import action_table, read_table, with_module_options
+from pyplay.actions.tables import builtin_table
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.lifecycle.rules import EVERYTHING, Rules, option_path
-from pyplay.shipping.search import builtin_directory
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -47,7 +44,7 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
     values = value if is_list(value) else [value]
     entries = [str(each) for each in values]
     traits = traits_of(task.resolved_action)
-    canonical_names = _options_of(traits.name)
+    canonical_names = builtin_table(traits.name).names
     for entry in tuple(entries):
         option = _checked_option(entry, task, rules, canonical_names)
         member = entry.removeprefix(option)  # such as `.Name` in `tags.Name`
@@ -56,21 +53,6 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
         entries += [alias + member for alias in aliases]
     calls_copy = traits.ahead == "copy"
     return ["content" if calls_copy and entry == "src" else str.__str__(entry) for entry in entries]
-
-
-@cache
-def _options_of(builtin: str) -> Mapping[str, str]:
-    """Map each option name and alias of a built-in module to the canonical name. Other modules get an empty dict."""
-    # The module declares options, and so may its action, which runs on the controller.
-    of_module = read_table(builtin_directory() / f"{builtin}.py") if builtin.isidentifier() else None
-    of_action = action_table(builtin) if builtin else None
-    if of_action and "extends" in of_action:
-        of_action = with_module_options(of_action)
-    canonical_names: dict[str, str] = {}
-    for table in (of_module, of_action):
-        if table:
-            canonical_names.update(names_in(options_in(table)))
-    return canonical_names
 
 
 def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, str]) -> str:

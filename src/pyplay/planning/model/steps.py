@@ -103,6 +103,7 @@ class Step:
         diffs: The changes to file contents, in the format of a result's `diff`.
         harmless: The step is known to change nothing, whether or not it runs.
         private: The task has `no_log`.
+        hides_diff: The task has `diff: false`, or a template there.
         once: The step runs on one host on behalf of all (`run_once`).
         handler: The task is a handler.
         open_ended: The step may include tasks or set variables that the plan does not know about.
@@ -147,6 +148,7 @@ class Step:
     diffs: tuple[Mapping[str, Any], ...] = ()
     harmless: bool = False
     private: bool = False
+    hides_diff: bool = False
     once: bool = False
     handler: bool = False
     open_ended: bool = False

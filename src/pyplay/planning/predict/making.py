@@ -40,6 +40,7 @@ from pyplay.planning.remove.pruning import check_options, with_removals
 from pyplay.planning.remove.replacements.requests import requested_keys, unmet_requests
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
+from pyplay.planning.render.host_names import host_groups
 from pyplay.planning.render.secret_diffs import with_secret_diffs_marked
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
@@ -106,7 +107,9 @@ def _run_planning(
 def describe(project: Project, plan: Plan, *, brief: bool = False) -> dict[str, Any]:
     """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
     diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
-    return document_of(plan, partial(mask_value, mask=project.secrets.mask), diffs, project.secret_files, brief=brief)
+    hide = partial(mask_value, mask=project.secrets.mask)
+    document = document_of(plan, hide, diffs, project.secret_files, brief=brief)
+    return document | host_groups(plan.hosts, project.inventory, hide)
 
 
 def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:

@@ -196,6 +196,7 @@ class ItemRecorder:
             scope="" if machine == item.host else machine,
             verdict=verdict,
             private=item.outcome.private,
+            hides_diff=task.diff not in (None, True),
             once=task.run_once not in (None, False),
             handler=task.kind is TaskKind.HANDLER,
             lifecycle=dict(self.rules),

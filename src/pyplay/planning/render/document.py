@@ -17,10 +17,12 @@ from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
-from pyplay.planning.model.values import Pending
+from pyplay.planning.render.arguments import ShownArguments
 from pyplay.planning.render.removals_document import orphans_document, removal_document
+from pyplay.planning.render.secret_diffs import file_names
 from pyplay.planning.render.unknown_text import without_unknown_deletions
 from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.addresses import SEPARATOR
 from pyplay.report.old_text import Writer
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
@@ -34,9 +36,6 @@ FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
 HIDDEN = "(hidden by no_log)"
 
-SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
-"""The options that say what a task acts on, such as a path. Other options may be secret, so are not shown."""
-
 
 def document_of(
     plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], files: SecretFiles, *, brief: bool = False
@@ -46,7 +45,7 @@ def document_of(
     `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. `files` decides what
     it may show. If `brief` is true, the steps that are certain to change nothing are counted but not listed.
     """
-    groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files), brief=brief)
+    groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files), files, brief=brief)
     return {
         "format_version": FORMAT_VERSION,
         "complete": plan.is_complete,
@@ -66,7 +65,7 @@ def _if_set(**keys: Any) -> dict[str, Any]:
 
 
 def _host_groups(
-    plan: Plan, hide: Callable[[Any], Any], diffs: Mapping[int, str], *, brief: bool
+    plan: Plan, hide: Callable[[Any], Any], diffs: Mapping[int, str], files: SecretFiles, *, brief: bool
 ) -> list[dict[str, Any]]:
     """Return a group for each set of hosts whose steps look the same."""
     # Equal entries get the same number. Hosts are then grouped by their numbers, without comparing whole entries.
@@ -82,7 +81,7 @@ def _host_groups(
         totals = _totals(host) if brief else {}  # hosts may also differ in the steps that are only counted
         for step in listed:
             if id(step) not in entries_by_step:
-                entry = _step(step, hide, diffs.get(id(step), ""), has_ledger=plan.ledger is not None)
+                entry = _step(step, hide, diffs.get(id(step), ""), files, has_ledger=plan.ledger is not None)
                 entries_by_step[id(step)] = entry
                 numbers_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers))
         key = host.status, (*totals.values(), *(numbers_by_step[id(step)] for step in listed))
@@ -97,9 +96,12 @@ def _is_idle(step: Step) -> bool:
     return step.settled and step.verdict in (Verdict.NONE, Verdict.READ) and step.replacement is None
 
 
-def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool) -> dict[str, Any]:
+def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool) -> dict[str, Any]:
     """Return the entry of `step`."""
-    describe = partial(_resource, hide=None if step.private else hide, has_ledger=has_ledger)
+    arguments = ShownArguments(step, hide)
+    # The text of a file is shown by its diff, which knows what to hide, or where nothing speaks against it.
+    with_text = not ("\n@@ " in diff or step.hides_diff or files.includes(file_names(step)))
+    describe = partial(_resource, arguments=arguments, hide=None if step.private else hide, has_ledger=has_ledger)
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
@@ -118,7 +120,8 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool
         "task": hide(step.title or step.name),
         "place": step.place,
         "module": step.action,
-        "subject": HIDDEN if step.private else hide(_subject(step.arguments or {})),
+        "subject": HIDDEN if step.private else arguments.subject(),
+        **_if_set(role=hide(_role(step)), arguments=None if step.private else arguments.others(with_text=with_text)),
         "scope": hide(step.scope),
         "verdict": step.verdict.value,
         "settled": step.settled,
@@ -134,6 +137,12 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, *, has_ledger: bool
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": diff,
     }
+
+
+def _role(step: Step) -> str:
+    """Return the role of the step's task, or ""."""
+    role, separator, _ = step.name.partition(" : ")
+    return role if separator and f"{SEPARATOR}role:" in step.address else ""
 
 
 def _has_uncompared_files(step: Step) -> bool:
@@ -170,9 +179,9 @@ def _diff_texts(
 
 
 def without_diffs(document: Any) -> Any:
-    """Return a plan's document, or a part of it, without the contents of files."""
+    """Return a plan's document, or a part of it, without the contents of files, and so without arguments."""
     if is_map(document):
-        kept = (key for key in document if key != "hides_old_text")
+        kept = (key for key in document if key not in ("hides_old_text", "arguments"))
         return {key: "" if key == "diff" else without_diffs(document[key]) for key in kept}
     return list(map(without_diffs, document)) if is_list(document) else document
 
@@ -193,7 +202,9 @@ def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, privat
     }
 
 
-def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledger: bool) -> dict[str, Any]:
+def _resource(
+    resource: Resource, arguments: ShownArguments, hide: Callable[[Any], Any] | None, *, has_ledger: bool
+) -> dict[str, Any]:
     """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values."""
     entry: dict[str, Any] = {
         "kind": resource.id.kind,
@@ -212,11 +223,13 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledg
         entry["irreversible"] = reason
     if hide is None:
         return entry
-    attributes = _changing_attributes(resource, hide) if resource.changes else []
+    attributes = _changing_attributes(resource, arguments.requested(resource), hide) if resource.changes else []
     return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
-def _changing_attributes(resource: Resource, hide: Callable[[Any], Any]) -> list[dict[str, Any]]:
+def _changing_attributes(
+    resource: Resource, requested: ModuleOptions, hide: Callable[[Any], Any]
+) -> list[dict[str, Any]]:
     """Describe the attributes that change or may. A *moving* one has the newest value, as with `state: latest`."""
     before, after = resource.before or {}, resource.after or {}
     unknown, moving = set(resource.unknown), set(resource.moving)
@@ -228,6 +241,7 @@ def _changing_attributes(resource: Resource, hide: Callable[[Any], Any]) -> list
             "after": None if name in DIGESTS else hide(after.get(name)),
             "unknown": name in unknown,
             "moving": name in moving,
+            **_if_set(requested=requested.get(name)),
         }
         for name in dict.fromkeys((*names, *resource.unknown))
         if name != FILE_CONTENT
@@ -255,17 +269,6 @@ def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
     return {"type": kind, "undoable": has_ledger and is_saved, "contents": counts or None}
 
 
-def _subject(arguments: ModuleOptions) -> str:
-    """Return a short description of what a task acts on, such as `nginx (present)`."""
-    value: Any = next((arguments[name] for name in SUBJECTS if arguments.get(name)), "")
-    values: list[Any] = value if value.__class__ is list else [value]
-    if values == [""]:  # such as apt with update_cache
-        return ", ".join(name for name, flag in arguments.items() if flag is True)
-    if isinstance(arguments.get("state"), str):
-        values = [*values, f"({arguments['state']})"]
-    return " ".join(item.text if isinstance(item, Pending) else str(item) for item in values).strip()
-
-
 def _totals(host: HostPlan) -> dict[str, int]:
     """Count what an apply would do on `host`. It skips a host that could not be planned."""
     if host.status is not HostStatus.PLANNED:
@@ -278,13 +281,13 @@ def _totals(host: HostPlan) -> dict[str, int]:
                 counts["remove"] += sum(removal.changes for removal in step.replacement.removals)
         if step.verdict in (Verdict.NONE, Verdict.CHANGE):
             changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
-            counts.update(_total(change, settled=step.settled) for change in changes or [Change.NONE])
+            counts.update(total_of(change, settled=step.settled) for change in changes or [Change.NONE])
         elif step.is_work:
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1
     return {name: counts[name] for name in TOTALS}
 
 
-def _total(change: Change, *, settled: bool) -> str:
+def total_of(change: Change, *, settled: bool) -> str:
     """Return the name of the counter in `TOTALS` to which a change adds."""
     if change is Change.NONE:
         return "unchanged" if settled else "may_change"

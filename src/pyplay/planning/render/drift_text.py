@@ -10,14 +10,17 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
+from pyplay.planning.render.lines import Line, detail, diff_lines, title
+from pyplay.planning.render.merging import HostLines
 from pyplay.planning.render.plan_text import format_value, pluralize
-from pyplay.planning.render.removals_text import diff_lines, host_names
+from pyplay.planning.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from pyplay.planning.render.host_names import HostNames
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
 
@@ -29,41 +32,44 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
-    """Write a block for each set of hosts with the same drift, then the totals."""
-    blocks: dict[tuple[tuple[str, str | None], ...], list[str]] = {}  # the hosts, by their lines
+    """Write each drift once, under its hosts, and then the totals."""
+    for line in write_entries(document, output):
+        output.line(line)
+
+
+def write_entries(document: JsonObject, output: Output) -> list[str]:
+    """Write the report without the lines that sum it up, and return those."""
+    sections = Sections(output, document)
+    texts: list[HostLines] = []
     for host, report in document["hosts"].items():
-        blocks.setdefault(tuple(_host_lines(host, report, output)), []).append(host)
-    for lines, hosts in blocks.items():
-        if not lines:
-            continue
-        heading = (host_names(output, hosts) + ":", "highlight")
-        for text, colour in (heading, *lines, ("", "")):
-            output.line(text if colour is None else one_line(text), colour or "")
+        lines = _host_lines(host, report, sections.names)
+        masked = [line._replace(text=output.mask(line.text), task=output.mask(line.task)) for line in lines]
+        texts.append(HostLines([host], masked))
+    sections.write(texts)
     if others := document["not_in_inventory"]:
-        output.line(one_line(f"In the ledger, but not in the inventory: {host_names(output, others)}"))
+        output.line(one_line(f"In the ledger, but not in the inventory: {sections.names.of(others)}"))
     if document.get("hides_old_text"):
         output.line(HOW_TO_REVEAL)
-    output.line(_summary(document))
+    return [*sections.odd_host_lines(), _summary(document)]
 
 
-def _host_lines(host: str, report: JsonObject, output: Output) -> Iterator[tuple[str, str | None]]:
-    """Yield the text and colour of each line about `host`. Without a colour, the text is ready to print."""
+def _host_lines(host: str, report: JsonObject, names: HostNames) -> Iterator[Line]:
     if report["status"] != "probed":
-        yield f"    x {report['status']}: {report['reason']}", "error"
+        yield title("x", f"{report['status']}: {report['reason']}", "error")
     for resource in report["drifted"]:
         sign, colour, suffix = _SIGNS[resource["drift"]]
-        others = [f"for {host_names(output, resource['for_hosts'])}"] if resource["for_hosts"] else []
-        yield f"    {sign} {_resource_name(host, resource)}{suffix}  [{', '.join(resource['tasks'] + others)}]", colour
+        others = [f"for {names.of(resource['for_hosts'])}"] if resource["for_hosts"] else []
+        yield title(sign, _resource_name(host, resource) + suffix, colour, ", ".join(resource["tasks"] + others))
         if "reason" in resource:
-            yield f"        {resource['reason']}", ""
+            yield detail(resource["reason"])
         for attribute in resource["attributes"]:
             applied, found = attribute["applied"], attribute["found"]
             # Values that are hidden, such as a file's content, look equal here.
             change = "differs" if applied == found else f"{format_value(applied)} -> {format_value(found)}"
-            yield f"        {attribute['name']}: {change}", ""
-        yield from ((line, None) for line in diff_lines(output, resource.get("diff", "")))
+            yield detail(f"{attribute['name']}: {change}")
+        yield from diff_lines(resource.get("diff", ""))
     for resource in report["not_probed"]:
-        yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
+        yield title("?", f"{_resource_name(host, resource)}: not probed ({resource['reason']})", "warn")
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:

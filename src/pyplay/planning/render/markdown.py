@@ -11,7 +11,8 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.planning.render import drift_text, plan_text
-from pyplay.planning.render.removals_text import cause_lines
+from pyplay.planning.render.lines import INDENT
+from pyplay.planning.render.sections import ARROW
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -23,41 +24,41 @@ if TYPE_CHECKING:
 MAX_BYTES = 60_000
 """The size of the output. GitHub accepts 65,536 characters in a comment, and a CI job may add a few lines."""
 
-_MAX_BLOCKS, _MAX_CAUSES = 50, 12
+_MAX_BLOCKS = 50
+_MAX_OVERVIEW = 10_000  # bytes
 _MAX_TITLE, _MAX_LINE = 200, 500
 _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted lines
-_DETAIL = " " * 8  # the indentation of the lines below an entry
 
 
 def write_plan(document: JsonObject, output: Output) -> None:
     """Write the document of a plan."""
-    leading = len(cause_lines(output, document["orphans"]))
-    _write(output, lambda plain: plan_text.PlanText(plain).write(document), "`pyplay show` or `pyplay plan`", leading)
+    _write(output, lambda plain: plan_text.PlanText(plain).write_entries(document), "`pyplay show` or `pyplay plan`")
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
     """Write a drift report."""
-    _write(output, lambda plain: drift_text.write_drift(document, plain), "`pyplay drift`")
+    _write(output, lambda plain: drift_text.write_entries(document, plain), "`pyplay drift`")
 
 
-def _write(output: Output, write_as_text: Callable[[Output], None], command: str, leading: int = 0) -> None:
+def _write(output: Output, write_as_text: Callable[[Output], list[str]], command: str) -> None:
     """Capture what `write_as_text` writes, and write it as Markdown. `command` shows what does not fit.
 
-    So many `leading` lines before the last one belong to the summary, and are not folded.
+    It returns the lines that sum up the text. They come first, and are not folded.
     """
     parts: list[str] = []
-    write_as_text(replace(output, out=parts.append, colour=False))
-    *lines, summary = "".join(parts).rstrip("\n").split("\n")
-    causes = [_clipped(line, _MAX_LINE) for line in lines[len(lines) - leading :][:_MAX_CAUSES]]
-    blocks = _blocks(lines[: len(lines) - leading])
-    omitted, blocks = blocks[_MAX_BLOCKS:], blocks[:_MAX_BLOCKS]
+    *overview, summary = map(output.mask, write_as_text(replace(output, out=parts.append, colour=False)))
+    overview = _shortened([line for line in overview if line], _MAX_OVERVIEW)
+    all_blocks = _blocks("".join(parts).split("\n"))
+    if len(all_blocks) > _MAX_BLOCKS:
+        all_blocks = _by_importance(all_blocks)
+    blocks, omitted = all_blocks[:_MAX_BLOCKS], all_blocks[_MAX_BLOCKS:]
     titles = [f"<code>{html.escape(_clipped(title, _MAX_TITLE))}</code>" if title else "Notes" for title, _ in blocks]
-    room = MAX_BYTES - _size([summary, *causes, *titles]) - _BLOCK_OVERHEAD * (len(blocks) + 2)
+    room = MAX_BYTES - _size([summary, *overview, *titles]) - _BLOCK_OVERHEAD * (len(blocks) + 2)
     bodies = [body for _, body in blocks]
     shown_bodies = _fitted(bodies, room)
     sections = [f"**{summary}**"]
-    if causes:
-        sections.append("\n".join((f"{_fence(causes)}diff", *causes, _fence(causes))))
+    if overview:
+        sections.append("\n".join((f"{_fence(overview)}diff", *overview, _fence(overview))))
     if omitted or shown_bodies != bodies:
         missing = f"{plan_text.pluralize(len(omitted), 'more section')} and some lines" if omitted else "Some lines"
         sections.append(f"{missing} are left out to fit a comment. For all of them, run {command}.")
@@ -81,6 +82,14 @@ def _blocks(lines: Sequence[str]) -> list[tuple[str, list[str]]]:
         else:
             current.append(line)
     return [*blocks, ("", notes)] if notes else blocks
+
+
+def _by_importance(blocks: Sequence[tuple[str, list[str]]]) -> list[tuple[str, list[str]]]:
+    """Give up the order of the tasks: join the blocks of the same hosts, and put removals and failures first."""
+    joined: dict[str, list[str]] = {}
+    for title, body in blocks:
+        joined.setdefault(title, []).extend(body)
+    return sorted(joined.items(), key=lambda block: min(map(_rank, block[1]), default=2))
 
 
 def _fitted(bodies: Sequence[list[str]], room: int) -> list[list[str]]:
@@ -110,15 +119,15 @@ def _shortened(lines: Sequence[str], room: int) -> list[str]:
 
 
 def _rank(line: str) -> int:
-    """Rank removals and failures first, then the other entries, then their details."""
-    if line.startswith(_DETAIL):
-        return 2
+    """Rank removals and failures first, then the other entries and the lines of odd hosts, then all details."""
+    if line.startswith(INDENT):
+        return 1 if f"{ARROW}only " in line else 2
     return 0 if line.lstrip().startswith(("-", "+/-", "x ")) else 1
 
 
 def _sign_first(line: str) -> str:
     """Move a line's sign to the first column, where a `diff` block needs it for its colours."""
-    if line.startswith(_DETAIL):
+    if line.startswith(INDENT):
         return re.sub(r"^( {8})([-+])", r"\2\1", line)
     return re.sub(r"^( +)([-+~!?=x*./<]{1,3}) ", r"\2\1 ", line)
 
@@ -130,7 +139,9 @@ def _fence(lines: Sequence[str]) -> str:
 
 
 def _clipped(text: str, length: int) -> str:
-    return text if len(text) <= length else text[: length - 1] + "…"
+    """Return `text` without its middle if it is too long. The end of a line names its task and its hosts."""
+    end = length // 4
+    return text if len(text) <= length else f"{text[: length - end - 1]}…{text[-end:]}"
 
 
 def _size(lines: Sequence[str]) -> int:

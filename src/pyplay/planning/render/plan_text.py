@@ -1,8 +1,8 @@
 """Print a plan as text. The input is what `pyplay plan --json` prints (see `planning.render.document`).
 
 Each entry has a sign, a resource and its task, as in `~ path /etc/motd  [Greet]`, with its details below. A plan is
-only useful if somebody reads it. So hosts with the same entries share a block, and without -v the steps that are
-expected to change nothing are left out or only counted.
+only useful if somebody reads it. So each change is printed once for all its hosts, and without -v the steps that
+are expected to change nothing are left out or only counted.
 
 A *step* is one task or loop item. It is *settled* if no earlier step can affect its prediction, *undecided* if it
 depends on a value that only the apply will know, and *contingent* if it runs only after a failure. It is *harmless* if
@@ -12,27 +12,30 @@ it is known to change nothing, and *quiet* if that is only expected.
 from __future__ import annotations
 
 import json
+from collections import Counter, defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.render.folding import folded
-from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources, shown_totals
-from pyplay.planning.render.removals_text import (
-    cause_lines,
-    diff_lines,
-    host_names,
-    removal_lines,
-    totals_text,
-    write_removals,
+from pyplay.planning.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
+from pyplay.planning.render.merging import HostLines
+from pyplay.planning.render.quiet_steps import (
+    counted_at_causes,
+    is_expected_handler,
+    previewed_resources,
+    shown_totals,
+    step_totals,
 )
+from pyplay.planning.render.removals_text import cause_lines, removal_lines, totals_text, write_removals
+from pyplay.planning.render.sections import Sections
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.report.output import Output
     from pyplay.source.shapes import JsonObject
@@ -57,9 +60,10 @@ _TOTALS = {
     "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
     "remove": "to remove", "may_change": "may change", "undecided": "undecided", "rechecked": "to check again",
 }  # fmt: skip
+_COLUMNS = {name: label for name, label in _TOTALS.items() if name != "rechecked"} | {"actions": "actions"}
 _CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
 _PARTLY_REACHED = "not reached in later plays"
-_INDENT = " " * 8
+_MAX_ARGUMENT = 1000  # characters, without -v
 
 
 class PlanText:
@@ -70,38 +74,46 @@ class PlanText:
         self._used_signs: set[str] = set()
 
     def write(self, document: JsonObject) -> None:
-        """Write the plan: one block for each set of hosts with identical steps, then the totals."""
+        """Write the plan: each change once, under its hosts, and then the totals."""
+        for line in self.write_entries(document):
+            self._output.line(line)
+
+    def write_entries(self, document: JsonObject) -> list[str]:
+        """Write the plan without the lines that sum it up, and return those."""
+        orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
         heading = "" if document.get("destroy") else "Orphans on "
-        write_removals(self._output, document["orphans"], heading, is_probed=document["orphans"]["prunes"])
-        for lines, hosts in self._blocks(document["groups"]):
-            if lines:
-                self._output.out("\n".join((self._heading(hosts), *lines, "", "")))
+        write_removals(self._output, orphans, heading, is_probed=orphans["prunes"])
+        sections = Sections(self._output, document)
+        self._write_hosts(sections, document["groups"])
         for play in document["undecided_plays"]:
-            self._output.line(self._format_line("undecided", f"play {play['address']}"))
-            self._output.line(_detail_line(f"depends on {play['reason']}"))
-            self._output.line(_detail_line("anything not shown above runs as in a plain run") + "\n")
+            self._output.line(self._title("undecided", f"play {play['address']}").printed(self._output))
+            self._output.line(one_line(f"{INDENT}depends on {play['reason']}"))
+            self._output.line(f"{INDENT}anything not shown above runs as in a plain run\n")
         if unreached := document.get("unreached"):
-            self._output.line(self._heading(unreached))
-            self._output.line("      not reached: a failure ended the plan before the remaining plays\n")
+            reason = "a failure ended the plan before the remaining plays"
+            sections.write_section(unreached, [f"      not reached: {reason}"])
         legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used_signs}
         if legend:
             self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
         if document.get("hides_old_text"):
             self._output.line(HOW_TO_REVEAL)
-        for line in (*_advice_lines(document), *cause_lines(self._output, document["orphans"]), summary(document)):
+        for line in _advice_lines(document):
             self._output.line(line)
+        table = _role_table(document) if sections.is_long else []
+        return [*table, *sections.odd_host_lines(), *cause_lines(self._output, orphans), summary(document)]
 
-    def _blocks(self, groups: Sequence[JsonObject]) -> Iterable[tuple[Sequence[str], list[str]]]:
-        """Return the lines and the hosts of each block. Hosts share a block if they differ in nothing that is shown."""
-        blocks: dict[tuple[str, ...], list[str]] = {}
+    def _write_hosts(self, sections: Sections, groups: Sequence[JsonObject]) -> None:
+        """Write the entries of all hosts. Those that apply skips come last, and share no entry with the others."""
+        texts: dict[str, list[HostLines]] = {"planned": [], "failed": [], "unreachable": []}
         for group in groups:
-            blocks.setdefault(tuple(self._group_lines(group)), []).extend(group["hosts"])
-        return blocks.items()
+            texts[group["status"]].append(HostLines(group["hosts"], list(self._group_lines(group))))
+        sections.write(texts.pop("planned"))
+        for status, skipped in texts.items():
+            sections.write(skipped, closing=f"      {status}: apply skips it")
+            if without_failure := [host for text in skipped if not text.lines for host in text.hosts]:
+                sections.write_section(without_failure, [f"      {status} because of another host: apply skips it"])
 
-    def _heading(self, hosts: Sequence[str]) -> str:
-        return self._output.painted(one_line(host_names(self._output, hosts)) + ":", "highlight")
-
-    def _group_lines(self, group: JsonObject) -> Iterator[str]:
+    def _group_lines(self, group: JsonObject) -> Iterator[Line]:
         """Yield the entries of a group of hosts. If they were not planned to the end, show what stopped them."""
         steps: list[JsonObject] = list(group["steps"])
         # Only the last failure can have stopped the host. It has gone on after the others, so they were tolerated.
@@ -112,14 +124,11 @@ class PlanText:
             steps[position] = {**steps[position], "verdict": "tolerated"}
         if is_planned:
             yield from self._steps_lines(steps)
-        elif fatal is None:
-            yield f"      {group['status']} because of another host: apply skips it"
-        else:
+        elif fatal is not None:
             yield from self._steps_lines([step for step in steps[:fatal] if step["verdict"] == "change"])
             yield from self._step_lines(steps[fatal], set())
-            yield f"      {group['status']}: apply skips it"
 
-    def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[str]:
+    def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[Line]:
         """Yield the entries of `steps`. Without -v, similar ones are folded, and reasons are repeated less."""
         listed, rechecked = counted_at_causes(steps, self._is_shown)
         told = set[str]()  # the reasons that an earlier entry has given
@@ -130,15 +139,15 @@ class PlanText:
         for is_contingent, adjacent in groupby(folded(listed), lambda step: step["verdict"] == "contingent"):
             if is_contingent:
                 names = ", ".join(dict.fromkeys(step["task"] for step in adjacent))
-                yield self._format_line("contingent", f"if something above fails: {names}")
+                yield self._title("contingent", f"if something above fails: {names}")
                 continue
             for step in adjacent:
                 yield from self._step_lines(step, told)
                 if step["rechecked"]:
-                    yield _detail_line(f"after it, {_rechecked_text(step['rechecked'])}")
+                    yield remark(f"after it, {_rechecked_text(step['rechecked'])}")
                     told.add(f"what '{step['task']}' does")
         if rechecked:
-            yield self._format_line("none", _rechecked_text(rechecked))
+            yield self._title("none", _rechecked_text(rechecked))
 
     def _is_shown(self, step: JsonObject) -> bool:
         """Whether `step` gets an entry of its own."""
@@ -154,38 +163,43 @@ class PlanText:
         # A task such as `assert` changes nothing, but is listed because it may stop the host.
         return not step["harmless"] or (traits.may_stop and step["verdict"] != "contingent")
 
-    def _step_lines(self, step: JsonObject, told: set[str]) -> Iterator[str]:
+    def _step_lines(self, step: JsonObject, told: set[str]) -> Iterator[Line]:
         """Yield the entry of `step`. `told` holds the reasons that need no repeating, and gets that of `step`."""
         verdict = step["verdict"]
         task_label = ("handler: " if step["handler"] else "") + step["task"]
         task_label += f", on {step['scope']}" if step["scope"] else ""
         subject = f"{short_name(step['module'])} {step['subject']}".strip()
-        if not self._output.verbosity and (remark := _only_remark(step)):
-            yield self._format_line("action" if is_expected_handler(step) else verdict, subject + remark, task_label)
+        if not self._output.verbosity and (outlook := _only_remark(step)):
+            yield self._title("action" if is_expected_handler(step) else verdict, subject + outlook, task_label)
+            yield from self._argument_lines(step)
             return
         resources = self._shown_resources(step)
+        named = [resource for resource in resources if not resource["implied"]] or resources
         for resource in resources:
             yield self._resource_line(resource, task_label, settled=step["settled"])
             yield from _resource_details(resource, step)
+            if resource is named[-1]:
+                yield from self._argument_lines(step)
         if not resources:
             if verdict == "none" and not step["settled"]:
                 subject += ", may change"
-            yield self._format_line(verdict, subject, task_label)
+            yield self._title(verdict, subject, task_label)
+            yield from self._argument_lines(step)
             yield from _undecided_lines(step)
-        yield from diff_lines(self._output, step["diff"], len(resources))
+        yield from diff_lines(step["diff"], len(resources))
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])
-        yield from map(_detail_line, _reason_lines(step, told))
+        yield from map(remark, _reason_lines(step, told))
         told.add(step["reason"])
 
-    def _resource_line(self, resource: JsonObject, task_label: str, *, settled: bool) -> str:
+    def _resource_line(self, resource: JsonObject, task_label: str, *, settled: bool) -> Line:
         kind = resource["change"]
         name = _resource_name(resource) + _CAUSES.get(resource["cause"], "")
         if not settled and kind == "none":
             name += ", may change"
         elif not settled and kind in ("create", "update"):  # an earlier step may create or remove it first
             kind = "unsettled"
-        return self._format_line(kind, name, task_label)
+        return self._title(kind, name, task_label)
 
     def _shown_resources(self, step: JsonObject) -> list[JsonObject]:
         if step["verdict"] not in ("none", "change"):
@@ -196,18 +210,25 @@ class PlanText:
         changing = [resource for resource in resources if resource["change"] != "none"]
         return changing or resources
 
-    def _replacement_lines(self, replacement: JsonObject) -> Iterator[str]:
-        yield from map(_detail_line, replacement["notes"])
+    def _replacement_lines(self, replacement: JsonObject) -> Iterator[Line]:
+        yield from map(detail, replacement["notes"])
         if replacement["removals"]:
             moment = "right before it:" if replacement["removes_first"] else "after all tasks have succeeded:"
-            yield _detail_line(moment)
-            yield from (" " * 6 + line for line in removal_lines(self._output, replacement["removals"]))
+            yield detail(moment)
+            for line in removal_lines(self._output, replacement["removals"]):
+                yield line._replace(text=" " * 6 + line.text, kind=Kind.CHANGE)
 
-    def _format_line(self, kind: str, subject: str, task_label: str = "") -> str:
+    def _title(self, kind: str, subject: str, task_label: str = "") -> Line:
         sign, colour, _ = _SIGNS[kind]
         self._used_signs.add(kind)
-        line = self._output.painted(f"{sign:>5} {one_line(subject)}", colour)
-        return f"{line}  [{one_line(task_label)}]" if task_label else line
+        return title(sign, subject, colour, task_label)
+
+    def _argument_lines(self, step: JsonObject) -> Iterator[Line]:
+        for name, value in step.get("arguments", {}).items():
+            text = format_value(value)
+            if len(text) > _MAX_ARGUMENT and not self._output.verbosity:
+                text = f"{text[:_MAX_ARGUMENT]}… ({len(text):,} characters; -v shows them)"
+            yield detail(f"{name}: {text}")
 
 
 def _resource_name(resource: JsonObject) -> str:
@@ -215,15 +236,16 @@ def _resource_name(resource: JsonObject) -> str:
     return " ".join(filter(None, (resource["kind"], resource["id"], endpoint)))
 
 
-def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[str]:
+def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[Line]:
     if loss := resource.get("loss"):
         is_overwritten = resource["change"] != "remove"
-        yield _detail_line("its content cannot be saved; cannot be undone" if is_overwritten else _format_loss(loss))
+        text = "its content cannot be saved; cannot be undone" if is_overwritten else _format_loss(loss)
+        yield Line(INDENT + text, exact=True)
     if reason := resource.get("irreversible"):
-        yield _detail_line(f"cannot be undone: {reason}")
+        yield detail(f"cannot be undone: {reason}")
     for attribute in resource["attributes"]:
-        if attribute["name"] != "content" or not step["diff"]:
-            yield _detail_line(_format_attribute(attribute))
+        if attribute["name"] != "content" or not (step["diff"] or "content" in step.get("arguments", ())):
+            yield detail(_format_attribute(attribute))
 
 
 def _only_remark(step: JsonObject) -> str:
@@ -258,24 +280,24 @@ def _reason_lines(step: JsonObject, told: set[str]) -> Iterator[str]:
         yield "its tasks, and tasks that use its variables, are not checked against the plan"
 
 
-def _undecided_lines(step: JsonObject) -> Iterator[str]:
+def _undecided_lines(step: JsonObject) -> Iterator[Line]:
     """Yield what an undecided step waits for, and what it would change if it ran now."""
     if "condition" in step:
-        yield _detail_line(f"when: {step['condition']}")
+        yield detail(f"when: {step['condition']}")
     if step.get("expected") == "skipped":
-        yield _detail_line("as the host is now, it is skipped")
+        yield detail("as the host is now, it is skipped")
     elif step.get("expected") == "runs" and "condition" in step:
-        yield _detail_line("as the host is now, it runs")
+        yield detail("as the host is now, it runs")
     changing = [resource for resource in step.get("preview", ()) if resource["change"] != "none"]
     if "preview" in step and not changing:
-        yield _detail_line("if it ran now, it would change nothing")
+        yield detail("if it ran now, it would change nothing")
     for resource in changing:
         if not (resource["change"] == "remove" and "may_remove" in step):
             sign, _, _ = _SIGNS[resource["change"]]
-            yield _detail_line(f"if it ran now: {sign} {_resource_name(resource)}")
+            yield Line(f"{INDENT}if it ran now: {sign} {_resource_name(resource)}", exact="-" in sign)
             yield from _resource_details(resource, step)
     for resource in step.get("may_remove", ()):
-        yield _detail_line(f"if it runs, it removes {_format_loss(resource['loss'])}")
+        yield Line(f"{INDENT}if it runs, it removes {_format_loss(resource['loss'])}", exact=True)
 
 
 def summary(document: JsonObject) -> str:
@@ -296,6 +318,27 @@ def summary(document: JsonObject) -> str:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{remarks}"
     changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name])
     return f"Plan for {planned}: {with_actions(changes, totals['actions'])}.{remarks}"
+
+
+def _role_table(document: JsonObject) -> list[str]:
+    """Return the lines of a table that counts each role's work on all hosts. A plan without roles has none."""
+    totals: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    hosts: defaultdict[str, set[str]] = defaultdict(set)
+    for group in document["groups"]:
+        for step in group["steps"] if group["status"] == "planned" else ():
+            for name, count in step_totals(step).items():
+                if name in _COLUMNS:
+                    totals[step.get("role", "")][name] += count * len(group["hosts"])
+                    hosts[step.get("role", "")].update(group["hosts"])
+    if not any(totals):
+        return []
+    columns = [name for name in _COLUMNS if any(counts[name] for counts in totals.values())]
+    rows = [["role", "hosts", *(_COLUMNS[name] for name in columns)]]
+    for role, counts in totals.items():
+        rows.append([one_line(role) or "(no role)", str(len(hosts[role])), *(str(counts[name]) for name in columns)])
+    first_width, *widths = (max(map(len, column)) for column in zip(*rows, strict=True))
+    lines = ["  ".join((first.ljust(first_width), *map(str.rjust, others, widths))) for first, *others in rows]
+    return ["", *lines, ""]
 
 
 def _host_counts(document: JsonObject) -> dict[str, int]:
@@ -351,16 +394,14 @@ def _format_attribute(attribute: JsonObject) -> str:
     if name in ("content", "password") and not attribute["unknown"]:
         return f"{name}: (not shown)"
     before = "" if attribute["before"] is None else f"{format_value(attribute['before'])} -> "
+    if "requested" in attribute:
+        return f"{name}: {before}{format_value(attribute['requested'])} (the full value is known after apply)"
     if attribute["unknown"]:
         return f"{name}: {before}(known after apply)"
-    remark = " (the newest now)" if attribute["moving"] else ""  # as with `state: latest`
-    return f"{name}: {before}{format_value(attribute['after'])}{remark}"
+    newest = " (the newest now)" if attribute["moving"] else ""  # as with `state: latest`
+    return f"{name}: {before}{format_value(attribute['after'])}{newest}"
 
 
 def format_value(value: object) -> str:
     """Return the value of an attribute for display."""
     return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
-
-
-def _detail_line(text: str) -> str:
-    return _INDENT + one_line(text)

@@ -16,6 +16,9 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.resources.model import Change
+from pyplay.planning.render.document import total_of
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
@@ -65,6 +68,19 @@ def shown_totals(document: JsonObject) -> Counter[str]:
     return totals
 
 
+def step_totals(step: JsonObject) -> Counter[str]:
+    """Count the work of `step`, under the names of `shown_totals`."""
+    if step["verdict"] in ("failure", "contingent") or step["harmless"]:
+        return Counter()
+    if not step["settled"]:
+        totals = _shown_totals_of(step)
+    elif step["verdict"] == "action":
+        totals = Counter(actions=1)
+    else:
+        totals = Counter(total_of(Change(resource["change"]), settled=True) for resource in step["resources"])
+    return +totals
+
+
 def previewed_resources(step: JsonObject) -> list[JsonObject]:
     """Return the resources of `step` as in its preview, which has the content that they only call unknown."""
     previews = {(resource["kind"], resource["id"]): resource for resource in step.get("preview", ())}
@@ -80,7 +96,7 @@ def _shown_totals_of(step: JsonObject) -> Counter[str]:
         return Counter(rechecked=totals.total())
     if totals and step["verdict"] in ("none", "change") and not step["replacement"]:
         totals = _totals_of({**step, "resources": previewed_resources(step)})
-        if totals["unsettled"] or totals["remove"]:  # of five packages, only the new one is listed
+        if totals.total() > totals["may_change"]:  # of five packages, only the new one is listed
             totals["rechecked"] = totals.pop("may_change", 0)
     return totals
 
@@ -94,4 +110,4 @@ def _totals_of(step: JsonObject) -> Counter[str]:
     if step["verdict"] == "action":
         return Counter(actions=1)
     changes = [resource["change"] for resource in step["resources"]] or ["none"]
-    return Counter({"none": "may_change", "remove": "remove"}.get(change, "unsettled") for change in changes)
+    return Counter(total_of(Change(change), settled=False) for change in changes)

@@ -13,7 +13,11 @@ import json
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.report.shown import join_names, one_line, printable
+from pyplay.planning.render.host_names import HostNames
+from pyplay.planning.render.lines import INDENT, Line, detail, diff_lines, title
+from pyplay.planning.render.merging import HostLines
+from pyplay.planning.render.sections import Sections
+from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -51,32 +55,25 @@ _HANDLERS = (  # the key under which a removal lists them, their sign, their col
     ("handlers_pending", ".", "warn", "runs in the next apply"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
-_INDENT = " " * 8
-_MAX_NAMED_HOSTS = 6
 _MAX_CAUSES, _MAX_KINDS = 10, 4
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
 def write_removals(output: Output, document: JsonObject, heading: str = "", *, is_probed: bool = True) -> None:
-    """Write one block for each set of hosts with identical removals, then the notes.
+    """Write each removal once, under its hosts, and then the notes.
 
-    `heading` is printed before the host names of each block. `is_probed` says whether the hosts have tried the removals
+    `heading` is printed before the host names of a section. `is_probed` says whether the hosts have tried the removals
     in check mode. If they have not, the text promises no removal.
     """
-    for group in document["groups"]:
-        title = output.painted(one_line(f"{heading}{host_names(output, group['hosts'])}:"), "highlight")
-        output.out("\n".join((title, *removal_lines(output, group["removals"], is_probed=is_probed), "", "")))
+    texts = [
+        HostLines(group["hosts"], list(removal_lines(output, group["removals"], is_probed=is_probed)))
+        for group in document["groups"]
+    ]
+    Sections(output, document).write(texts, heading=heading)
     if not is_probed and (document["totals"]["remove"] or document["totals"]["restore"]):
         output.line(_UNPROBED_NOTE + "\n")
     for note in document["notes"]:
         output.line(one_line(note))
-
-
-def host_names(output: Output, hosts: Sequence[str]) -> str:
-    """Return the names of `hosts`. Without -v, a long list is abridged."""
-    if len(hosts) <= _MAX_NAMED_HOSTS or output.verbosity:
-        return ", ".join(hosts)
-    return f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts"
 
 
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
@@ -106,7 +103,8 @@ def cause_lines(output: Output, document: JsonObject) -> list[str]:
                 by_cause[removal["cause"]].append(removal)
         for cause, removals in sorted(by_cause.items(), key=lambda pair: -len(pair[1])):
             hosts[f"{cause}: {_counted(removals)}"] += group["hosts"]
-    lines = [f"- {text} on {host_names(output, names)}" for text, names in hosts.items()]
+    names = HostNames(document, output)
+    lines = [f"- {text} on {names.of(affected)}" for text, affected in hosts.items()]
     if len(lines) > _MAX_CAUSES and not output.verbosity:
         lines[_MAX_CAUSES:] = [f"- and {len(lines) - _MAX_CAUSES} more; -v lists them"]
     removals = (removal for group in document["groups"] for removal in group["removals"])
@@ -125,61 +123,47 @@ def _counted(removals: Sequence[JsonObject]) -> str:
     return f"{text} ({left} left in place)" if left else text
 
 
-def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[str]:
+def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[Line]:
     """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
     styles = _STYLES if is_probed else _UNPROBED_STYLES
     implied_counts: Counter[str] = Counter()  # by task
     for removal in removals:
-        yield from _action_lines(output, removal, "before_destroy")
+        yield from _action_lines(removal, "before_destroy")
         is_plain = _style_of(removal) in ("remove", "return") and not (removal["reason"] or "loss" in removal)
         if removal["implied"] and removal["kind"] == "path" and is_plain and not output.verbosity:
             implied_counts[removal["task"]] += 1
             if implied_counts[removal["task"]] > _MAX_IMPLIED_PATHS and not removal["after_destroy"]:
                 continue
-        yield from _entry_lines(output, removal, styles[_style_of(removal)])
-        yield from _action_lines(output, removal, "after_destroy")
+        yield from _entry_lines(removal, styles[_style_of(removal)])
+        yield from _action_lines(removal, "after_destroy")
     for task, count in implied_counts.items():
         if count > _MAX_IMPLIED_PATHS:
-            yield one_line(f"    - {count - _MAX_IMPLIED_PATHS} more paths; -v lists them  [came with: {task}]")
+            yield title("-", f"{count - _MAX_IMPLIED_PATHS} more paths; -v lists them", "", f"came with: {task}")
     for key, sign, colour, note in _HANDLERS:
         for name in dict.fromkeys(name for removal in removals for name in removal.get(key, ())):
-            subject = output.painted(one_line(f"{sign:>5} handler: {name}"), colour)
-            yield f"{subject}  [{note}]"
+            yield title(sign, f"handler: {name}", colour, note)
 
 
-def _entry_lines(output: Output, removal: JsonObject, style: _Style) -> Iterator[str]:
+def _entry_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
-    subject = one_line(f"{style.sign:>5} {removal['kind']} {removal['id']}{style.suffix}")
-    task = ("came with: " if removal["implied"] else "") + one_line(removal["task"])
-    yield f"{output.painted(subject, style.colour)}  [{task}]"
+    task = ("came with: " if removal["implied"] else "") + removal["task"]
+    yield title(style.sign, f"{removal['kind']} {removal['id']}{style.suffix}", style.colour, task)
     diff = removal.get("diff", "")
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
-    yield from (_INDENT + one_line(detail) for detail in details if detail)
+    yield from (detail(text) for text in details if text)
     if "loss" in removal and not removal["reason"].endswith("cannot be undone"):
-        yield _INDENT + output.painted(one_line(f"cannot be undone: {removal['loss']}"), "warn")
+        yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
     if "command" in removal:
-        yield _INDENT + one_line(f"remove it with: {removal['command']}")
+        yield Line(f"{INDENT}remove it with: {removal['command']}", exact=True)
     if "forget_command" in removal:
-        yield _INDENT + one_line(f"forget it with: {removal['forget_command']}")
-    yield from diff_lines(output, diff)
+        yield Line(f"{INDENT}forget it with: {removal['forget_command']}", exact=True)
+    yield from diff_lines(diff)
 
 
-def diff_lines(output: Output, text: str, resources: int = 1) -> Iterator[str]:
-    """Yield the lines of a unified diff, indented to stand below the lines of so many `resources`."""
-    lines = text.rstrip("\n").split("\n") if text.strip() else []
-    file_count = sum(line.startswith("--- before") for line in lines)
-    if resources <= 1 and file_count == 1 and lines[0].startswith("--- before"):
-        lines = lines[2:]  # drop the diff's header: the resource's line already names the file
-    for line in lines:
-        colour = f"diff{line[0]}" if line.startswith(("+", "-", "@")) else ""
-        yield _INDENT + output.painted(printable(line), colour)
-
-
-def _action_lines(output: Output, removal: JsonObject, event: str) -> Iterator[str]:
+def _action_lines(removal: JsonObject, event: str) -> Iterator[Line]:
     for name in removal[event]:
-        subject = output.painted(one_line(f"    ! {name}"), "changed")
-        yield f"{subject}  [{event}]"
+        yield title("!", name, "changed", event)
 
 
 def _format_attribute(attribute: JsonObject) -> str:

@@ -21,7 +21,7 @@ def note_secret_files(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> 
         files.add_recorded(ledger, scopes)
     for step in {id(step): step for host in plan.hosts.values() for step in host.steps}.values():
         if step.private:
-            files.add(_names(step))
+            files.add(file_names(step))
         elif step.diffs:
             _marked(step, files)
         else:
@@ -44,12 +44,13 @@ def with_secret_diffs_marked(plan: Plan, files: SecretFiles, ledger: Ledger | No
 def _marked(step: Step, files: SecretFiles) -> Step:
     # Where a step writes several files, only the header of a diff says which one it is about.
     is_one_file = sum(isinstance(diff.get("after"), str) for diff in step.diffs) == 1 and len(step.calls) <= 1
-    names = _names(step) if is_one_file else []
+    names = file_names(step) if is_one_file else []
     sources = [path for each in (*step.resources, *step.preview) if is_one_file for path in (*each.writes, *each.reads)]
     diffs = tuple({**diff, HAD_SECRET: True} if files.covers(diff, names, sources) else diff for diff in step.diffs)
     return step if diffs == step.diffs else replace(step, diffs=diffs)
 
 
-def _names(step: Step) -> list[str]:
+def file_names(step: Step) -> list[str]:
+    """Return the names of the files that `step` manages."""
     names = [resource.id.file for resource in (*step.resources, *step.preview) if not resource.implied]
     return names or [path_in(step.arguments or {})]

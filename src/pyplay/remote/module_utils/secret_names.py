@@ -9,7 +9,7 @@ SECRET_WORD = (
 """A pattern for the words that stand for a secret. Use it without regard to case."""
 _RELATED_WORD = r"pass|cred"
 _LOGIN_WORD = r"auth|cookie|-api$"  # the last as in X-JFrog-Art-Api
-_VAGUE_WORD = r"key|pw|pin\b"
+_VAGUE_WORD = r"key|pw|pin\b|\bsig\b|signature|session"
 
 
 def names_secret(name: str) -> bool:

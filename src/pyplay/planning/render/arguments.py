@@ -1,0 +1,149 @@
+"""Decide which of a task's arguments its entry shows: all those that the rest of the entry does not.
+
+The title, the attributes and the diff usually say everything. But a request has no resource, a download has no diff,
+and `recurse` is no attribute. Only built-in modules are covered, since only their secret options are known here.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.spec import options_in
+from pyplay.actions.tables import builtin_table
+from pyplay.ledger.resources.model import DIGESTS
+from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.values import Pending, is_known
+from pyplay.planning.render.credentials import without_credentials, without_logins
+from pyplay.playbook.action_table import traits_of
+from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.secret_names import may_be_secret
+from pyplay.source.booleans import read_boolean
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from pyplay.ledger.resources.model import Resource
+
+SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
+"""The options that say what a task acts on, such as a path. They are shown for any module."""
+
+_FILE_OPTIONS = options_in({"options": {}, "file_options": True})
+
+
+class ShownArguments:
+    """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value."""
+
+    def __init__(self, step: Step, hide: Callable[[Any], Any]) -> None:
+        self._step, self._hide = step, hide
+        self._traits = traits_of(step.action)
+        self._table = builtin_table(self._traits.name)
+        self._given = step.arguments or {}
+        required = (name for name in self._given if self._option(name).get("required"))
+        candidates = (*SUBJECTS, *sorted(required, key=self._position)) if self._traits.contacts_host else SUBJECTS
+        self._subject = next((name for name in candidates if self._given.get(name)), "")
+
+    def subject(self) -> str:
+        """Return a short description of what the task acts on, such as `nginx (present)`."""
+        if not self._subject:  # such as apt with update_cache
+            return self._hide(", ".join(self._in_subject()))
+        value = (
+            _with_known_parts(self._given[self._subject]) if self._subject in SUBJECTS else self._shown(self._subject)
+        )
+        words = list(value) if is_list(value) else [value]
+        if "state" in self._in_subject()[1:]:
+            words.append(f"({self._given['state']})")
+        return without_logins(self._hide(" ".join(map(str, words)).strip()))
+
+    def requested(self, resource: Resource) -> dict[str, Any]:
+        """Return what the task asks of those attributes of `resource` whose full value is not known."""
+        unknown = set[str]() if resource.implied else set(resource.unknown) - DIGESTS
+        names = {self._table.names.get(name, ""): name for name, value in self._given.items() if value is not None}
+        return {attribute: self._shown(name) for attribute, name in names.items() if attribute in unknown}
+
+    def others(self, *, with_text: bool) -> dict[str, Any]:
+        """Return the arguments that nothing else shows. Unless `with_text`, omit those that may be a file's text."""
+        step, traits = self._step, self._traits
+        may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
+        if not (may_change and self._table.options) or step.verdict in (Verdict.NONE, Verdict.READ, Verdict.FAILURE):
+            return {}
+        has_own_title = step.verdict is not Verdict.CHANGE
+        listed = step.preview or (() if has_own_title else step.resources)
+        resources = [resource for resource in listed if not resource.implied]
+        said = {*self._said_by(resources), *(self._in_subject() if has_own_title else ())}
+        with_text = with_text and not (resources and all(map(_keeps_content, resources)))
+        return {
+            self._hide(name): self._shown(name)
+            for name in self._given
+            if name not in said and not self._is_default(name) and (with_text or not self._may_be_text(name))
+        }
+
+    def _in_subject(self) -> list[str]:
+        if not self._subject:
+            return [name for name, flag in self._given.items() if flag is True]
+        has_state = self._subject != "state" and isinstance(self._given.get("state"), str)
+        return [self._subject, "state"] if has_state else [self._subject]
+
+    def _said_by(self, resources: Sequence[Resource]) -> set[str]:
+        """Return the arguments that the signs, names and attributes of `resources` stand for."""
+        if not resources:
+            return set()
+        # With `recurse`, a mode that is right for the directory may still be new for its files.
+        reaches_further = self._traits.observed and not self._traits.is_observed(self._given)
+        attributes, words = set[str](), {"present", "absent"}
+        for resource in resources:
+            before, after = resource.before or {}, resource.after or {}
+            attributes.update(name for name in after if not reaches_further or before.get(name) != after[name])
+            attributes.update(resource.unknown)
+            identity = resource.id.identity
+            words.update(re.split(r"[#:=\s]", identity), (identity, identity.removesuffix(".service")))
+            words.update(str(after[name]) for name in ("type", "target") if name in after)
+        attributes.discard("content")  # only a diff shows that
+        said = {self._subject} if self._option(self._subject).get("type") == "path" else set[str]()
+        for name, value in self._given.items():
+            members = value if is_list(value) else [value]
+            if self._table.names.get(name) in attributes or (members and words.issuperset(map(str, members))):
+                said.add(name)
+        return {name for name in said if self._step.assumed or is_known(self._given[name])}
+
+    def _may_be_text(self, name: str) -> bool:
+        return self._option(name).get("type") != "bool" and self._table.names.get(name) not in _FILE_OPTIONS
+
+    def _is_default(self, name: str) -> bool:
+        return self._value(name) in (None, self._option(name).get("default"))
+
+    def _option(self, name: str) -> Mapping[str, Any]:
+        return self._table.options.get(self._table.names.get(name, ""), {})
+
+    def _position(self, name: str) -> int:
+        return list(self._table.options).index(self._table.names[name])
+
+    def _value(self, name: str) -> Any:
+        value = _with_known_parts(self._given[name])
+        if name.endswith("mode") and type(value) is int:  # YAML has read 0644 as a number
+            return f"{value:04o}"
+        flag = read_boolean(value) if self._option(name).get("type") == "bool" else None
+        return value if flag is None else flag
+
+    def _shown(self, name: str) -> Any:
+        """Return the value of an argument without its secrets."""
+        option, value = self._option(name), self._hide(self._value(name))
+        is_secret = option.get("no_log") if option else may_be_secret(name)
+        if is_secret or self._table.names.get(name) in self._traits.confidential:
+            return dict.fromkeys(value, MASK) if is_map(value) else MASK
+        return without_credentials(value)
+
+
+def _keeps_content(resource: Resource) -> bool:
+    content = (resource.before or {}).get("content")
+    return content is not None and content == (resource.after or {}).get("content")
+
+
+def _with_known_parts(value: Any) -> Any:
+    """Return `value` with a text such as `v(known after apply)` for each unknown in it."""
+    if is_map(value):
+        return {name: _with_known_parts(member) for name, member in value.items()}
+    if is_list(value):
+        return list(map(_with_known_parts, value))
+    return value.text if isinstance(value, Pending) else value

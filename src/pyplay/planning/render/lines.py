@@ -1,0 +1,80 @@
+"""The lines of a plan, a drift report or a list of removals, before those of several hosts are merged.
+
+An *entry* is a title, such as `~ path /etc/motd  [Greet]`, with the lines below it.
+"""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.report.shown import one_line, printable
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from pyplay.report.output import Output
+
+INDENT = " " * 8
+
+
+class Kind(Enum):
+    """What a line says."""
+
+    TITLE = auto()
+    CHANGE = auto()  # an attribute, an argument, or a changed line of a file
+    NEW_TEXT = auto()  # a line of a new file
+    POSITION = auto()  # the line numbers in a diff
+    CONTEXT = auto()  # an explanation, or an unchanged line of a file
+
+
+class Line(NamedTuple):
+    """A line with its indentation. `task` follows it in brackets. An `exact` line is never abridged or folded."""
+
+    text: str
+    kind: Kind = Kind.CHANGE
+    colour: str = ""
+    task: str = ""
+    exact: bool = False
+
+    def printed(self, output: Output) -> str:
+        """Return the line as it is written to `output`."""
+        text = one_line(self.text)
+        indent = INDENT if text.startswith(INDENT) else ""
+        text = indent + output.painted(text.removeprefix(indent), self.colour)
+        return f"{text}  [{one_line(self.task)}]" if self.task else text
+
+
+def title(sign: str, subject: str, colour: str, task: str = "") -> Line:
+    """Return the first line of an entry. Whatever is removed is named exactly."""
+    return Line(f"{sign:>5} {subject}", Kind.TITLE, colour, task, exact="-" in sign)
+
+
+def detail(text: str) -> Line:
+    """Return a line that says what an entry changes."""
+    return Line(INDENT + text)
+
+
+def remark(text: str) -> Line:
+    """Return a line that explains an entry."""
+    return Line(INDENT + text, Kind.CONTEXT)
+
+
+def diff_lines(text: str, resources: int = 1) -> Iterator[Line]:
+    """Yield the lines of a unified diff, which stands below the titles of so many `resources`."""
+    lines = text.rstrip("\n").split("\n") if text.strip() else []
+    file_count = sum(line.startswith("--- before") for line in lines)
+    if resources <= 1 and file_count == 1 and lines[0].startswith("--- before"):
+        lines = lines[2:]  # drop the diff's header: the resource's line already names the file
+    is_new_file = False
+    for line in lines:
+        if not line.startswith("+"):
+            is_new_file = line.startswith("@@ -0,0 ")
+        if line.startswith("@@ "):
+            kind = Kind.POSITION
+        elif line.startswith(" "):
+            kind = Kind.CONTEXT
+        else:
+            kind = Kind.NEW_TEXT if is_new_file else Kind.CHANGE
+        colour = f"diff{line[0]}" if line.startswith(("+", "-", "@")) else ""
+        yield Line(INDENT + printable(line), kind, colour)
