@@ -100,7 +100,8 @@ class ShownArguments:
             words.update(re.split(r"[#:=\s]", identity), (identity, identity.removesuffix(".service")))
             words.update(str(after[name]) for name in ("type", "target") if name in after)
         attributes.discard("content")  # only a diff shows that
-        said = {self._subject} if self._option(self._subject).get("type") == "path" else set[str]()
+        # The resource has the real path, which may be spelled differently.
+        said = {self._subject} if self._table.names.get(self._subject) in ("dest", "path") else set[str]()
         for name, value in self._given.items():
             members = value if is_list(value) else [value]
             if self._table.names.get(name) in attributes or (members and words.issuperset(map(str, members))):

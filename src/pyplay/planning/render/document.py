@@ -99,8 +99,9 @@ def _is_idle(step: Step) -> bool:
 def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool) -> dict[str, Any]:
     """Return the entry of `step`."""
     arguments = ShownArguments(step, hide)
-    # The text of a file is shown by its diff, which knows what to hide, or where nothing speaks against it.
-    with_text = not ("\n@@ " in diff or step.hides_diff or files.includes(file_names(step)))
+    # The text of a file is left to its diff, which knows what to hide. The diff of a checkout has only commits.
+    diff_has_text = "\n@@ " in diff and not traits_of(step.action).moving_source
+    with_text = not (diff_has_text or step.hides_diff or files.includes(file_names(step)))
     describe = partial(_resource, arguments=arguments, hide=None if step.private else hide, has_ledger=has_ledger)
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:

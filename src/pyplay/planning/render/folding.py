@@ -1,7 +1,7 @@
 """Fold the similar entries of one task into one, so that a tree of files does not fill a plan's text.
 
-Entries are similar if they make the same change with the same attributes and, unless they create a file, the same diff.
-Removals are never folded. The input and the output are steps of the plan's document (see `document`).
+Entries are similar if they make the same change with the same attributes and, unless they create a file, the same diff
+and arguments. Removals are never folded. The input and the output are steps of the plan's document (see `document`).
 
 Copying 300 new files gives one entry: `+ path /srv/www/… (300 alike; -v lists them)`.
 """
@@ -78,7 +78,8 @@ def _similarity_key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, 
     if change == "update" and changes_content and not bodies:  # without a diff, the changes cannot be compared
         return ""
     same = (resource[name] for name in ("kind", "endpoint", "change", "cause", "attributes"))
-    return json.dumps([*same, step["settled"], bodies])
+    arguments = None if change == "create" else step.get("arguments")
+    return json.dumps([*same, step["settled"], bodies, arguments])
 
 
 def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> JsonObject | None:
@@ -101,7 +102,8 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> 
                 diffs += split.diffs.get(resource["id"], ())
     folds_new_files = any(resource["change"] == "create" for resource in folded_resources)
     diffs += (text for text in split.diffs.get("", ()) if not (folds_new_files and _NEW_FILE.match(text)))
-    return {**split.step, "resources": resources, "diff": "".join(diffs)} if resources else None
+    arguments: JsonObject = {} if folds_new_files else split.step.get("arguments", {})  # each has its own source
+    return {**split.step, "resources": resources, "arguments": arguments, "diff": "".join(diffs)} if resources else None
 
 
 def _common_name(resources: Sequence[JsonObject]) -> str:
