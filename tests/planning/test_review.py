@@ -256,7 +256,8 @@ def test_similar_files_fold_and_different_ones_do_not(pyplay):
 def drift_page(hosts, count, name="/etc/é"):
     def report(host):
         attributes = [{"name": "mode", "applied": "0600", "found": "0644"}]
-        changed = {"scope": host, "kind": "path", "tasks": ["T"], "for_hosts": [], "attributes": attributes}
+        tasks = [f"T{host}"]  # so that no two hosts share an entry
+        changed = {"scope": host, "kind": "path", "tasks": tasks, "for_hosts": [], "attributes": attributes}
         drifted = [{**changed, "id": f"{name}{host}{number}", "drift": "changed"} for number in range(count)]
         gone = {**changed, "id": "/last", "drift": "gone", "attributes": []}
         return {"status": "probed", "drifted": [*drifted, gone], "not_probed": []}

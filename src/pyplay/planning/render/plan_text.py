@@ -183,7 +183,7 @@ class PlanText:
         if not resources:
             if verdict == "none" and not step["settled"]:
                 subject += ", may change"
-            yield self._title(verdict, subject, task_label)
+            yield self._title(verdict, subject, task_label)._replace(exact=bool(step.get("removes")))
             yield from self._argument_lines(step)
             yield from _undecided_lines(step)
         yield from diff_lines(step["diff"], len(resources))
