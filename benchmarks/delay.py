@@ -30,7 +30,7 @@ class Line:
                 self._waiting.append(data)
                 loop.call_later(self._seconds, self._deliver)
         await asyncio.sleep(self._seconds)
-        while self._waiting:
+        while self._waiting and not self._writer.is_closing():
             self._deliver()
         with contextlib.suppress(OSError):
             self._writer.write_eof()
