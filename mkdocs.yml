@@ -66,6 +66,8 @@ nav:
       - reference/ledger.md
       - reference/plans.md
       - reference/plan-format.md
+      - reference/history.md
+      - reference/status.md
       - reference/playset-file.md
       - reference/mirror-protocol.md
       - reference/limits.md

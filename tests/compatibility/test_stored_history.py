@@ -8,6 +8,7 @@ from contextlib import closing
 from pathlib import Path
 
 from pyplay.history.database import reading
+from pyplay.history.identity import HostIdentity
 from pyplay.history.queries import History, RunFilter
 from pyplay.history.status import StatusFilter, fleet_status
 
@@ -23,7 +24,7 @@ def test_schema_1_and_its_journal_open(tmp_path, monkeypatch) -> None:
         history = History(database)
         changes = history.changes(RunFilter(host="web1"), "/etc/motd")
         runs = [history.details(history.find(change["run"]), diffs=True) for change in changes]
-        (row,) = fleet_status(database, {"web2": ""}, StatusFilter(with_recent=True))["rows"]
+        (row,) = fleet_status(database, {"web2": HostIdentity()}, StatusFilter(with_recent=True))["rows"]
     assert (row["playbook"], [run["result"] for run in row["recent"]]) == ("site.yml", ["failed", "failed"])
     assert [run["began"] for run in runs] == ["2026-01-02T00:00:00+00:00", "2026-01-01T00:00:00+00:00"]
     for run in runs:

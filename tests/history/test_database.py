@@ -111,9 +111,9 @@ def test_a_killed_run_shows_the_loops_that_it_was_in(state, runs) -> None:
 def test_a_newer_schema_is_left_alone(state, runs) -> None:
     record(state, "first", OK)
     with closing(sqlite3.connect(state / "history.db")) as database:
-        database.execute("PRAGMA user_version = 4")
+        database.execute("PRAGMA user_version = 5")
     before = (state / "history.db").read_bytes()
-    with pytest.raises(AuthorError, match="has schema 4"):
+    with pytest.raises(AuthorError, match="has schema 5"):
         record(state, "second", OK)
     done = runs("list")
     assert (done.code, "upgrade pyplay" in done.err) == (1, True)
@@ -123,7 +123,7 @@ def test_a_newer_schema_is_left_alone(state, runs) -> None:
 def test_schema_1_gets_the_status_rescued_where_the_recap_proves_it(state, runs) -> None:
     record(state, "first", {"Probe": {host: {"status": "failed", "msg": "no"} for host in "ab"}})
     with closing(sqlite3.connect(state / "history.db")) as database, database:
-        for table in ("playbooks", "findings", "latest", "outbox", "sources"):
+        for table in ("playbooks", "findings", "latest", "outbox", "sources", "addresses", "limits"):
             database.execute(f"DROP TABLE {table}")
         for column in ("job", "is_own"):
             database.execute(f"ALTER TABLE runs DROP COLUMN {column}")

@@ -4,6 +4,7 @@ import json
 import socket
 import subprocess
 import sys
+from datetime import UTC, datetime
 
 import pytest
 
@@ -188,3 +189,11 @@ def test_the_status_shows_a_pull_that_cannot_update_until_it_can(pyplay, origin)
     assert [after(), after("--force")] == [(2, "error"), (0, "error")]
     (pyplay.root / "away").rename(pyplay.root / "origin")
     assert [after("-o"), after("nope.yml")] == [(0, "ok"), (5, "error")]
+
+
+@pytest.mark.long
+def test_a_check_leaves_the_change_due_and_an_idle_pull_is_a_sign_of_life(pyplay, origin):
+    assert ["ran local" in origin.pull("-o", *words).out for words in (["--check"], [])] == [True, True]
+    status = "status", "-i", f"{socket.gethostname()},", "--exit-code", "--stale", datetime.now(UTC).isoformat()
+    assert [pyplay(*status).code, "not changed" in origin.pull("-o").out, pyplay(*status).code] == [2, True, 0]
+    assert len(json.loads(pyplay("runs", "--json").out)) == 2

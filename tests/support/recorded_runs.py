@@ -7,15 +7,16 @@ from collections import Counter, defaultdict
 
 from pyplay.contract.events import HostEnd, HostStats, PlayStart, RunEnd, RunStart, Subject, TaskStart
 from pyplay.contract.messages import TaskResult
+from pyplay.history.attempts import BEGUN
 from pyplay.history.database import store_journals
 from pyplay.history.recorder import HistoryRecorder, OutputRetention, RunHead
 
 
 def begin(state, run_id, began=None, playbook="site.yml", *, check_mode=False, **more) -> HistoryRecorder:
     head = RunHead(
-        id=run_id, kind="run", command=f"pyplay {playbook} -i hosts.ini --diff", playbooks=[playbook], directory="/ops",
+        id=run_id, kind="run", command=f"pyplay {playbook} -i hosts.ini --diff", playbooks=[playbook],
         user="ada@desk", revision="4f1c9a7e" * 5, check_mode=check_mode, is_plan=False, began=began or time.time(),
-        **{"identities": [("/ops", playbook)], **more},
+        **{"directory": "/ops", "identities": [("/ops", playbook)], **more},
     )  # fmt: skip
     recorder = HistoryRecorder(
         str(state), lambda: head, OutputRetention(failures=True, diffs=True, max_bytes=10**8), str
@@ -33,6 +34,8 @@ def record(state, run_id, tasks, began=None, *, max_days=0, max_bytes=0, **head)
     """
     now = began = began or time.time()
     recorder, counts = begin(state, run_id, began, **head), defaultdict(Counter)
+    if not head.get("check_mode"):
+        recorder.attempts.move(recorder.head.playbooks[0], set().union(*tasks.values()), BEGUN)
     for number, (name, results) in enumerate(tasks.items(), 1):
         subject, start = Subject(run_id, 1, number, f"site.yml > {name}"), now
         path = f"/ops/site.yml:{number * 4}:7"
@@ -50,5 +53,6 @@ def record(state, run_id, tasks, began=None, *, max_days=0, max_bytes=0, **head)
             now = max(now, ended)
     recorder.run_ended(RunEnd(stats={host: HostStats(**count) for host, count in counts.items()}, custom={}))
     failed = any(count["failed"] or count["unreachable"] for count in counts.values())
+    recorder.concluded(())
     recorder.end("failed" if failed else "ok", 2 if failed else 0)
-    store_journals(str(state), max_days=max_days, max_bytes=max_bytes)
+    store_journals(str(state), run_id, max_days=max_days, max_bytes=max_bytes)

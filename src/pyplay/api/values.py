@@ -105,6 +105,7 @@ class StatusOptions(TypedDict, total=False):
     inventory: Paths
     limit: str
     stale: str
+    workspace: str
     vault_password_file: Paths
     vault_id: Words
 

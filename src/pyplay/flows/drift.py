@@ -80,11 +80,13 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     if problem := key_problem(ledger):
         project.warn(replace(problem, severity=Severity.WARNING))
     machines: dict[str, dict[str, Any]] = {}
+    stacks = {name: set(ledger.scopes(name)) for name in ([stack] if stack else sorted(ledger.stacks()))}
 
     def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
         if isinstance(answer, MachineState) and answer.diffs:  # before accepting replaces the digests of the layouts
             project.secret_files.add_recorded(ledger, [machine])
         machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
+        machines[machine]["stacks"] = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
 
     with locks_of(project, ledger, "drift --accept") as locks:
         names = {scope_lock(scope) for machine_scopes in scopes.values() for scope in machine_scopes}
@@ -200,7 +202,8 @@ def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
     tasks = dict.fromkeys(claim.shown_name for claim in claims)
     scope, kind, identity = entry.shown
     others = sorted({claim.host for claim in entry.claims} - {scope})
-    return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others}
+    stacks = sorted({claim.stack for claim in claims})
+    return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others, "stacks": stacks}
 
 
 def _describe_drift(entry: LedgerEntry, observed: Attributes | None, names: Sequence[str]) -> dict[str, Any]:

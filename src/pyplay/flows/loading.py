@@ -28,4 +28,5 @@ def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:
         raise with_check_errors(project, error, run=run) from error
     project.check_hosts()
     project.check_limit()
+    project.playbooks = playbooks
     return list(playbooks)

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from pyplay.engine.run import LoadedPlaybook
-    from pyplay.resume.pending_files import HandlersOfApplies
+    from pyplay.resume.pending_store import PendingStore
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
@@ -63,10 +63,10 @@ def mode_of(project: Project) -> Callable[[], RunMode]:
     return partial(guard_mode, tuple(project.request.playbooks)) if project.has_ledger() else plain_mode
 
 
-def handlers_of_applies(project: Project) -> HandlersOfApplies | None:
+def handlers_of_applies(project: Project) -> PendingStore | None:
     """Return the handlers that applies have left pending, if there is a ledger."""
     if not project.has_ledger():
         return None
-    from pyplay.planning.record.handlers_of_applies import LedgerHandlers  # noqa: PLC0415  # only beside a ledger
+    from pyplay.planning.record.handlers_of_applies import OptionalLedgerHandlers  # noqa: PLC0415  # only beside a ledger
 
-    return LedgerHandlers(project)
+    return OptionalLedgerHandlers(project)

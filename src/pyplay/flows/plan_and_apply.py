@@ -118,6 +118,7 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
             path = request.plan_file or ""
             proposal, watch = restore(path), partial(history.watch, kind="apply", words=("apply", path))
             run = request_of(proposal.options, request.overrides or {})
+            history.expect(run, "apply")
             return history.ended(carry_out(proposal, run, request, caller, watch))
         history.expect(request.run, "apply")
         code = _plan_and_apply(request.run, request, caller, partial(history.watch, kind="apply"))
@@ -133,8 +134,11 @@ def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watc
     with EarlyLocks() as early_locks:
         proposal, project, console = propose(run, replace(caller, reporters=()), early_locks, watch=watch)
         PlanText(console.output).write(proposal.document)
-        if proposal.plan.has_work and not request.auto_approve and not is_approved(console):
-            return None
+        if proposal.plan.has_work and not request.auto_approve:
+            if console.history is not None:  # until the user approves, however the question ends
+                console.history().withdraw()
+            if not is_approved(console):
+                return None
         if not proposal.plan.is_complete:
             console.output.line(
                 "The apply goes on, but stops each host that was not planned before it changes anything."

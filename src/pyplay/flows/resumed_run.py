@@ -113,8 +113,10 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
             yield replay.engine_context()
 
     console.remark(f"Resuming run {file.run_id} of {', '.join(project.request.playbooks)}")
-    words = "resume", file.run_id
-    return remembered(project, console, "resume", lambda: run_loaded(project, console, playbooks, replaying), words)
+    words, hosts = ("resume", file.run_id), _stopped_in(file, rehearsal)
+    return remembered(
+        project, console, "resume", lambda: run_loaded(project, console, playbooks, replaying), words, only=hosts
+    )
 
 
 def _pattern(option: str, text: str | None) -> str | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sqlite3
 from contextlib import closing, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -12,14 +13,18 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.history.importing import add_missing_findings, import_log
 from pyplay.history.journal import is_open, journal_paths, read_journal
 from pyplay.history.schema import MIGRATIONS, SCHEMA_VERSION
-from pyplay.history.trimming import drop, trim
+from pyplay.history.trimming import drop_running, set_limits, trim
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
+    from contextlib import AbstractContextManager
+
+    Writing = Callable[[], AbstractContextManager[sqlite3.Connection]]
 
 _WRITER_WAIT_SECONDS = 0.5
 _READER_WAIT_SECONDS = 10.0
 _MAX_WAITING_JOURNALS = 100
+_FIRST_WITH_FINDINGS = 3
 
 
 def database_path(state: str) -> Path:
@@ -27,8 +32,8 @@ def database_path(state: str) -> Path:
     return Path(state, "history.db")
 
 
-def store_journals(state: str, *, max_days: int, max_bytes: int) -> None:
-    """Move the journals of ended runs into the database, and drop old runs. A limit of 0 is no limit.
+def store_journals(state: str, run_id: str, *, max_days: int, max_bytes: int) -> None:
+    """Move the journals of ended runs into the database, and drop old runs. The limits are those of `run_id`.
 
     Raises AuthorError. The newest journals then wait for the next run or reader.
     """
@@ -38,7 +43,8 @@ def store_journals(state: str, *, max_days: int, max_bytes: int) -> None:
             closing(_connect(state, _WRITER_WAIT_SECONDS)) as database,
             _storing(database, state, running=False),
         ):
-            trim(database, max_days, max_bytes)
+            set_limits(database, run_id, max_days, max_bytes)
+            trim(database)
     except AuthorError:
         for path in journal_paths(state)[:-_MAX_WAITING_JOURNALS]:
             if not is_open(path):
@@ -47,21 +53,43 @@ def store_journals(state: str, *, max_days: int, max_bytes: int) -> None:
 
 
 @contextmanager
-def reading(state: str) -> Generator[sqlite3.Connection]:
-    """Yield the history, with the runs that are still running. Creates nothing if there is none. Raises AuthorError."""
+def reading(state: str, update: Callable[[Writing], None] | None = None) -> Generator[sqlite3.Connection]:
+    """Yield the history, with the runs that are still running. Raises AuthorError.
+
+    `update` may add to it first. Without that, no file is created. A file of an older schema is read through a copy,
+    and stays as it is for the release that wrote it.
+    """
     with _explaining(state):
-        has_journals = bool(journal_paths(state))
-        exists = has_journals or os.path.lexists(database_path(state))
-        with closing(_connect(state, _READER_WAIT_SECONDS) if exists else _in_memory()) as database:
-            version = _version(database, state)
-            if has_journals or (version and (version < SCHEMA_VERSION or _has_running(database))):
-                # If the disk is full or read-only, the stored runs can still be read.
-                with suppress(sqlite3.OperationalError), _storing(database, state, running=True):
+        exists = bool(journal_paths(state)) or os.path.lexists(database_path(state))
+        if update is not None:
+            Path(state).mkdir(mode=0o700, parents=True, exist_ok=True)
+        with closing(_connect(state, _READER_WAIT_SECONDS) if exists or update else _in_memory()) as file:
+            if not _version(file, state):
+                with suppress(sqlite3.OperationalError), _storing(file, state, running=False):
                     pass
-            with closing(_up_to_date(database, state)) as readable:
-                readable.row_factory = sqlite3.Row
-                readable.execute("BEGIN")  # all queries see the same runs
-                yield readable
+            with closing(_up_to_date(file, state)) as database:
+                if update is not None:
+                    update(partial(_transaction, database, state))
+                with closing(_with_journals(database, state)) as readable:
+                    readable.row_factory = sqlite3.Row
+                    readable.execute("BEGIN")  # all queries see the same runs
+                    yield readable
+
+
+def _with_journals(database: sqlite3.Connection, state: str) -> sqlite3.Connection:
+    """Return `database` with the waiting journals in it, or a copy if it is locked, read-only or on a full disk."""
+    if not (journal_paths(state) or _has_running(database)):
+        return database
+    with suppress(sqlite3.OperationalError), _storing(database, state, running=True):
+        return database
+    with _storing(copy := _copy(database), state, running=True):
+        return copy
+
+
+@contextmanager
+def _transaction(database: sqlite3.Connection, state: str) -> Generator[sqlite3.Connection]:
+    with _explaining(state), _storing(database, state, running=False):
+        yield database
 
 
 @contextmanager
@@ -97,12 +125,20 @@ def _in_memory() -> sqlite3.Connection:
     return sqlite3.connect(":memory:", isolation_level=None)
 
 
+def _copy(database: sqlite3.Connection) -> sqlite3.Connection:
+    copy = _in_memory()
+    with database:
+        database.execute("BEGIN")
+        database.execute("SELECT 1 FROM sqlite_master").fetchall()  # `backup` would wait for the lock forever
+        database.backup(copy)
+    return copy
+
+
 def _up_to_date(database: sqlite3.Connection, state: str) -> sqlite3.Connection:
-    """Return `database`, or a migrated copy if it is empty or could not be written."""
+    """Return `database`, or a migrated copy if its schema is older."""
     if (version := _version(database, state)) == SCHEMA_VERSION:
         return database
-    copy = _in_memory()
-    database.backup(copy)
+    copy = _copy(database)
     _migrate(copy, version)
     return copy
 
@@ -111,7 +147,8 @@ def _migrate(database: sqlite3.Connection, version: int) -> None:
     for statements in MIGRATIONS[version:]:
         for statement in statements:
             database.execute(statement)
-    add_missing_findings(database)
+    if version < _FIRST_WITH_FINDINGS:
+        add_missing_findings(database)
     database.execute(f"PRAGMA user_version = {SCHEMA_VERSION}")
 
 
@@ -125,7 +162,7 @@ def _version(database: sqlite3.Connection, state: str) -> int:
 
 
 def _has_running(database: sqlite3.Connection) -> bool:
-    return database.execute("SELECT 1 FROM runs WHERE outcome = 'running'").fetchone() is not None
+    return database.execute("SELECT 1 FROM runs WHERE outcome = 'running' AND is_own").fetchone() is not None
 
 
 @contextmanager
@@ -143,7 +180,7 @@ def _storing(database: sqlite3.Connection, state: str, *, running: bool) -> Gene
         if (version := _version(database, state)) < SCHEMA_VERSION:
             _migrate(database, version)
         if running:
-            drop(database, "outcome = 'running'")
+            drop_running(database, "is_own")
         for path in journal_paths(state):
             is_running = is_open(path)
             if running or not is_running:
@@ -151,8 +188,9 @@ def _storing(database: sqlite3.Connection, state: str, *, running: bool) -> Gene
             if not is_running:
                 ended.append(path)
         yield
-    for path in ended:
-        _remove(path)
+    if database.execute("PRAGMA database_list").fetchone()[2]:  # it is the file, and no copy
+        for path in ended:
+            _remove(path)
 
 
 def _remove(journal: Path) -> None:

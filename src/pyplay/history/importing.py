@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.history.findings import findings_of
+from pyplay.history.findings import RETIRED, findings_of
 from pyplay.history.schema import COUNTS, UPDATE_LATEST, WIDTHS
-from pyplay.history.trimming import drop
+from pyplay.history.trimming import drop, drop_running
 
 if TYPE_CHECKING:
     import sqlite3
@@ -24,6 +24,7 @@ def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool
     if "end" not in tables:
         _add_end(tables, is_running=is_running)
     end, job = tables["end"][0], tables["scope"][0][1] if "scope" in tables else ""
+    drop_running(database, "id = ?", head[0])
     drop(database, "id = ?", head[0])
     run = database.execute(f"INSERT INTO runs VALUES (NULL{', ?' * 15})", (*head, *end, job, is_own)).lastrowid or 0
     uncounted = tables.get("reverted" if "hosts" in tables else "results", [])  # a prune follows the recap
@@ -31,9 +32,9 @@ def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool
     for table, width in WIDTHS.items():
         statement = f"INSERT OR IGNORE INTO {table} VALUES ({run}{', ?' * (width - 1)})"
         database.executemany(statement, rows.get(table, ()))
+    _add_findings(database, run, tables, end[1])
     if is_running:
         return
-    _add_findings(database, run, tables, end[1])
     for (destination,) in tables.get("share", ()):
         from pyplay.history.shared_logs import pack  # noqa: PLC0415  # only with a shared history
 
@@ -60,6 +61,8 @@ def _add_findings(database: sqlite3.Connection, run: int, tables: Tables, outcom
     rows = ((run, numbers[finding[:2]], *finding[2:]) for finding in findings)
     database.executemany("INSERT OR REPLACE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?)", rows)
     database.execute(UPDATE_LATEST.format(condition="run = ?"), (run,))
+    # Each run repeats these for all hosts outside its plays, and only the newest matter.
+    database.execute("DELETE FROM findings WHERE run = ? AND aspect = ? AND result = 'left'", (run, RETIRED))
 
 
 def _add_end(tables: Tables, *, is_running: bool) -> None:

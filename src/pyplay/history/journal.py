@@ -18,8 +18,11 @@ from typing import Any
 
 Tables = dict[str, list[list[Any]]]
 
-VERSION = 3
-"""Version 2 adds the status `rescued`. Version 3 adds the entries for `status` and for `resume`."""
+VERSION = 4
+"""Version 2 adds the status `rescued`. Version 3 adds the entries for `status` and for `resume`.
+
+Version 4 has `attempts` and `notes`; see `old_logs`.
+"""
 PROGRESS = "progress"
 _PROGRESS_LINE = f'[["{PROGRESS}",'.encode()
 _READABLE = tuple(f".v{version}.jsonl" for version in range(1, VERSION + 1))
@@ -132,6 +135,14 @@ def read_journal(path: Path) -> Tables:
                 for table, *row in json.loads(line):
                     tables.setdefault(table, []).append(row)
     return tables
+
+
+def results_by_playbook(tables: Tables) -> dict[str, list[list[Any]]]:
+    """Return the results of each playbook. Those of a run without plays, such as a destroy, belong to all."""
+    results, starts = tables.get("results", []), tables.get("starts", [])
+    by_playbook = {path: [] if starts else results for path, *_ in tables.get("playbooks", ())}
+    ends = [*(earlier for _, earlier in starts[1:]), len(results)]
+    return by_playbook | {path: results[earlier:end] for (path, earlier), end in zip(starts, ends, strict=False)}
 
 
 def progress_rows(log: bytes) -> list[list[Any]]:

@@ -1,4 +1,4 @@
-"""Where a run came from and went: its command line, git revision, CI job, playbooks and hosts."""
+"""Where a run came from and went: its command line, git revision, CI job and playbooks."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.config.settings import Settings
-    from pyplay.inventory.model import Inventory
 
 _SHORT = {"extra_vars": "-e", "inventory": "-i", "module_args": "-a", "module_name": "-m"}
 _WITHOUT_VALUE = frozenset({"extra_vars", "module_args", "ssh_common_args", "ssh_extra_args"})
@@ -48,13 +47,6 @@ def playbook_identity(path: str) -> tuple[str, str]:
     return project_name(root), str(directory.relative_to(root) / absolute.name)
 
 
-def address_of(inventory: Inventory, host: str) -> str:
-    """Return a digest of the `ansible_host` that the inventory gives `host`, or "" if it gives none."""
-    known = inventory.hosts.get(host)
-    address = known.vars.get("ansible_host") if known else None
-    return _digest(str(address))[:8] if address else ""
-
-
 def shared_url(settings: Settings) -> str:
     """Return the URL that the setting `history_url` stands for, or "" if there is none."""
     return (settings.ledger_url if settings.history_url == "ledger" else settings.history_url) or ""
@@ -62,10 +54,10 @@ def shared_url(settings: Settings) -> str:
 
 def destination_of(settings: Settings) -> str:
     """Return what identifies the shared history, if any, in local files. A new login does not change it."""
-    return _digest(_LOGIN.sub("", shared_url(settings))) if settings.history_url else ""
+    return digest(_LOGIN.sub("", shared_url(settings))) if settings.history_url else ""
 
 
-def _digest(text: str) -> str:
+def digest(text: str) -> str:
     """Return a digest that stands for `text` in the history."""
     return hashlib.blake2s(text.encode("utf-8", "surrogatepass"), digest_size=8).hexdigest()
 

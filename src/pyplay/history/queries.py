@@ -1,5 +1,7 @@
 """Questions to the history. The answers are the documents that `pyplay runs --json` prints."""
 
+# ruff: noqa: S608  # statements are made only of constants
+
 from __future__ import annotations
 
 import json
@@ -15,22 +17,24 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.history.database import reading
-from pyplay.history.findings import HANDLER
+from pyplay.history.findings import HANDLER, SUCCESS, Finding
+from pyplay.history.identity import HostIdentity
 from pyplay.history.outputs import Outputs
-from pyplay.history.schema import COUNTS
+from pyplay.history.schema import COUNTS, IS_LISTED
 from pyplay.report.shown import one_line
 from pyplay.source.state import state_directory
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Collection, Iterator
+    from collections.abc import Collection, Iterator, Sequence
 
 Document = dict[str, Any]
 
 _AGE = re.compile(r"(\d{1,9}(?:\.\d+)?) ?([smhdw])")
 _UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
 _FAILURES = ("failed", "unreachable", "rescued", "ignored", "interrupted")
+_TREE_ACTIONS = ("copy", "unarchive", "synchronize", "git", "subversion")
 _SLOWEST = 10
 _MIN_SLOW_SECONDS = 0.01
 _USUAL_RUNS = 10
@@ -63,7 +67,7 @@ class RunFilter:
 
 
 class History:
-    """Answers questions from an open `database`. A check for drift is there for `status`, and is not listed."""
+    """Answers questions from an open `database`."""
 
     def __init__(self, database: sqlite3.Connection) -> None:
         self._database = database
@@ -75,7 +79,7 @@ class History:
         """Return the run `name`: an id, a unique start or end of one, `last` or `last~N`. Raises AuthorError."""
         word, _, back = name.partition("~")
         if word == "last" and (name == word or (back.isdecimal() and len(back) < 10)):
-            query = "SELECT * FROM runs WHERE is_own AND kind != 'drift' ORDER BY began DESC LIMIT 1 OFFSET ?"
+            query = f"SELECT * FROM runs WHERE is_own AND {IS_LISTED} ORDER BY began DESC LIMIT 1 OFFSET ?"
             runs = self._rows(query, int(back or 0))
         else:
             runs = [
@@ -106,7 +110,7 @@ class History:
     def _between(self, wanted: RunFilter) -> list[sqlite3.Row]:
         query = (
             "SELECT * FROM runs WHERE began >= coalesce(?, began) AND began <= coalesce(?, began) "
-            "AND kind != 'drift' ORDER BY began DESC"
+            f"AND {IS_LISTED} ORDER BY began DESC"
         )
         return self._rows(query, wanted.since, wanted.until)
 
@@ -234,7 +238,7 @@ class History:
     def changes(self, wanted: RunFilter, path: str | None = None, limit: int | None = None) -> list[Document]:
         """Return up to `limit` real changes on `wanted.host`, newest first.
 
-        `path` selects that path, what is below it, and what it matches as a pattern.
+        `path` selects that path, what is below it, what it matches as a pattern, and the copied trees around it.
         """
         return list(islice(self._changes(wanted, path), limit))
 
@@ -246,7 +250,7 @@ class History:
         )
         for run in self._between(wanted):
             for row in self._rows(query, run["run"], wanted.host or "*"):
-                if path is None or (row["kind"] in ("path", "mount") and _is_below(row["resource"], path)):
+                if path is None or _may_have_changed(row, path):
                     yield {
                         "time": _timestamp(run["began"] + row["end_ms"] / 1000),
                         "host": row["host"],
@@ -258,6 +262,16 @@ class History:
                         **{key: run[key] for key in ("user", "command", "directory")},
                         "revision": run["revision"] or None,
                     }
+
+
+def last_successes(directory: str, playbooks: Sequence[str]) -> list[Finding]:
+    """Return the successes of the user's newest real run of `playbooks` in `directory`. Raises AuthorError."""
+    query = """
+        SELECT project, path, host, address, aspect, result, number FROM findings JOIN playbooks USING (playbook)
+        WHERE aspect = ? AND run = (SELECT run FROM runs
+            WHERE is_own AND kind = 'run' AND NOT check_mode AND directory = ? AND playbooks = ? ORDER BY began DESC)"""
+    with reading(state_directory(os.environ)) as database:
+        return [Finding(*row) for row in database.execute(query, (SUCCESS, one_line(directory), json.dumps(playbooks)))]
 
 
 def known_runs(after: str) -> set[str]:
@@ -275,16 +289,24 @@ def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
     A run that began earlier counts if it made the change after `run_id` had begun.
     """
     query = (
-        "SELECT c.host, max(other.id) FROM runs own CROSS JOIN runs other "
+        "SELECT c.host, max(other.id), coalesce(ours.address, ''), coalesce(theirs.address, '') "
+        "FROM runs own CROSS JOIN runs other "
         "CROSS JOIN changes c ON c.run = other.run LEFT JOIN results r ON (r.run, r.result) = (c.run, c.result) "
+        "LEFT JOIN addresses ours ON (ours.run, ours.host) = (own.run, c.host) "
+        "LEFT JOIN addresses theirs ON (theirs.run, theirs.host) = (other.run, c.host) "
         "WHERE own.id = ? AND other.id != own.id AND NOT predicted AND (other.id > own.id OR other.ended > own.began) "
-        "AND (other.id > own.id OR other.began + (start_ms + duration_ms) / 1000.0 > own.began) GROUP BY c.host"
+        "AND (other.id > own.id OR other.began + (start_ms + duration_ms) / 1000.0 > own.began) "
+        "GROUP BY c.host, theirs.address ORDER BY 2"
     )
     try:
         with reading(state_directory(os.environ)) as database:
             if database.execute("SELECT 1 FROM runs WHERE id = ?", (run_id,)).fetchone() is None:
                 return None
-            return {host: later for host, later in database.execute(query, (run_id,)) if host in hosts}
+            return {
+                host: later
+                for host, later, ours, theirs in database.execute(query, (run_id,))
+                if host in hosts and HostIdentity.parse(ours).matches(HostIdentity.parse(theirs))
+            }
     except AuthorError:
         return None
 
@@ -342,6 +364,13 @@ def _timestamp(seconds: float) -> str:
 
 def _matches(text: str, pattern: str) -> bool:
     return text == pattern or fnmatchcase(text, pattern)
+
+
+def _may_have_changed(change: sqlite3.Row, path: str) -> bool:
+    if change["kind"] not in ("path", "mount"):
+        return False
+    writes_tree = change["action"].rpartition(".")[2] in _TREE_ACTIONS
+    return _is_below(change["resource"], path) or (writes_tree and _is_below(path, change["resource"]))
 
 
 def _is_below(name: str, path: str) -> bool:

@@ -12,7 +12,9 @@ from time import time
 from typing import TYPE_CHECKING
 
 from pyplay.contract.events import Reporter
-from pyplay.history.journal import JournalFile, journal_path
+from pyplay.history.attempts import BEGUN, FINISHED, INTENDED, WITHDRAWN, Attempts
+from pyplay.history.findings import HANDLER, Finding
+from pyplay.history.journal import VERSION, JournalFile, journal_path
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.diffs import diff_text
 from pyplay.report.failures import failure_reason
@@ -23,11 +25,12 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
-    from pyplay.contract.events import HostEnd, ItemEnd, PlayStart, RunEnd, RunStart, TaskStart
+    from pyplay.contract.events import HostEnd, ItemEnd, PlayEnd, PlayStart, RunEnd, RunStart, TaskStart
     from pyplay.contract.messages import ItemResult, TaskResult
     from pyplay.history.outputs import Outputs
+    from pyplay.history.rows import Playbook
     from pyplay.source.shapes import ResultView
 
 _MAX_NAME = 1000
@@ -47,7 +50,7 @@ class RunHead:
         job: The URL of the CI job.
         own_name: In a `pull`, the name under which others know this machine.
         destination: Identifies the shared history that is to get the run.
-        address_of: Returns the `origin.address_of` a host.
+        address_of: Returns the `HostIdentity` of a host, as text.
     """
 
     id: str
@@ -78,6 +81,26 @@ class OutputRetention:
     diff_context: int = 3
 
 
+class Course:
+    """What the recorder needs to know of a run's plays. This one serves a run that has none."""
+
+    def intended_hosts(self) -> Mapping[str, Iterable[str]]:
+        """Return by playbook the hosts that the run is to change."""
+        return {}
+
+    def playbook_of(self, play: int) -> str | None:
+        """Return the playbook of the play with this id."""
+        del play
+
+    def without_later_play(self, playbook: str, play: int, hosts: Iterable[str]) -> Iterable[str]:
+        """Return those of `hosts` that are through `playbook` after this play."""
+        del playbook, play, hosts
+        return ()
+
+    def announce(self) -> None:
+        """Called when the log has the intended hosts, and before any is changed."""
+
+
 class HistoryRecorder(Reporter):
     """Records one run below the state directory `state`. Call `end` or `discard` when the command is done.
 
@@ -85,8 +108,17 @@ class HistoryRecorder(Reporter):
     """
 
     def __init__(
-        self, state: str, describe: Callable[[], RunHead], retention: OutputRetention, mask: Callable[[str], str]
+        self,
+        state: str,
+        describe: Callable[[], RunHead],
+        retention: OutputRetention,
+        mask: Callable[[str], str],
+        course: Course | None = None,
     ) -> None:
+        self._course = course or Course()
+        self.attempts = Attempts(self._log_attempt)
+        self.begun_plays: set[int] = set()
+        self.is_withdrawn = False
         self._state, self._describe, self._retention, self._mask = state, describe, retention, mask
         self._started: _StartedRun | None = None
         self._play = ""
@@ -98,8 +130,8 @@ class HistoryRecorder(Reporter):
         self._texts: dict[tuple[str, int], dict[str, str]] = {}  # the output so far, by host and task
         self._room = retention.max_bytes  # what is left for further output
         self._playbook: str | None = None
-        self._members: set[str] = set()  # the hosts that have begun that playbook
-        self._known_hosts: set[str] = set()  # those whose address is in the log
+        self._batch: tuple[str, int, list[str]] | None = None  # the playbook, the play and its running hosts
+        self._addresses: dict[str, str] = {}  # those that are in the log, by host
 
     @property
     def _run(self) -> _StartedRun:
@@ -114,11 +146,17 @@ class HistoryRecorder(Reporter):
         """The run's log."""
         return self._run.journal
 
+    @property
+    def head(self) -> RunHead:
+        """What was known when the run began."""
+        return self._run.head
+
     def _add_head(self, head: RunHead) -> None:
         playbooks = json.dumps([self._name(path) for path in head.playbooks])
         command, directory, user = map(self._name, (head.command, head.directory, head.user))
         row = head.id, head.kind, command, playbooks, directory, user, head.revision
         self.journal.add("run", *row, head.check_mode or head.is_plan, head.began)
+        self.journal.add("version", VERSION)
         self.journal.add("scope", head.is_whole, self._name(head.job), self._name(head.own_name))
         for path, identity in zip(head.playbooks, head.identities, strict=False):
             self.journal.add("playbooks", *map(self._name, (path, *identity)))
@@ -126,70 +164,101 @@ class HistoryRecorder(Reporter):
             self.journal.add("share", head.destination)
 
     def run_started(self, event: RunStart) -> None:
-        """Create the journal."""
+        """Create the journal, and make the run's hosts known."""
         del event
-        self._run.journal.flush()
+        self.intend()
+        self.journal.flush()
+        self._course.announce()
 
-    def play_started(self, play: PlayStart) -> None:
-        """Note the play's name, and where its hosts are."""
-        self._play = self._name(play.name)
-        self._add_addresses(play.hosts)
+    def intend(self) -> None:
+        """Record the hosts that the run is meant for, unless it has done so."""
+        if not self.attempts.stages:
+            for playbook, hosts in self._course.intended_hosts().items():
+                self.attempts.move(playbook, hosts, INTENDED)
 
-    def _add_addresses(self, hosts: Sequence[str]) -> None:
-        address_of = self._run.head.address_of
-        for host in hosts:
-            if address_of and host not in self._known_hosts and (address := address_of(host)):
-                self.journal.add("addresses", self._name(host), address)
-        self._known_hosts.update(hosts)
-
-    def hosts_began(self, playbook: str, hosts: Iterable[str]) -> None:
-        """Record that `hosts` begin a play of `playbook`, to which the following results belong."""
-        name = self._name(playbook)
-        if playbook != self._playbook:
-            self._playbook, self._members = playbook, set()
-            self.journal.add("starts", name, self._result_count)
-        for host in hosts:
-            if host not in self._members:
-                self._members.add(host)
-                self.journal.add("members", name, self._name(host))
-
-    def destroy_began(self, hosts: Sequence[str]) -> None:
-        """Record that the run's playbooks are about to be destroyed on `hosts`."""
-        for playbook in self._run.head.playbooks:
-            for host in hosts:
-                self.journal.add("members", self._name(playbook), self._name(host))
-        self._add_addresses(hosts)
+    def withdraw(self) -> None:
+        """Record that the run is meant for no host any more."""
+        self.is_withdrawn = True
+        for playbook, hosts in self.attempts.stages.items():
+            self.attempts.move(playbook, hosts, WITHDRAWN)
         self.journal.flush()
 
-    def handler_changed(self, playbook: str, host: str, key: str, name: str, *, is_pending: bool) -> None:
-        """Record that a handler is pending on `host`, or is no longer."""
-        self.journal.add("handlers", *map(self._name, (playbook, host, key, name)), is_pending)
+    def _log_attempt(self, playbook: str, host: str, stage: str) -> None:
+        self._address_of(host)
+        self.journal.add("attempts", self._name(playbook), self._name(host), stage)
 
-    def concluded(self, unfinished: Iterable[str]) -> None:
+    def _address_of(self, host: str) -> str:
+        """Return the identity of `host`, and log it if it is new."""
+        if host not in self._addresses:
+            address_of = self._run.head.address_of
+            self._addresses[host] = address_of(host) if address_of else ""
+            if self._addresses[host]:
+                self.journal.add("addresses", self._name(host), self._addresses[host])
+        return self._addresses[host]
+
+    def play_started(self, play: PlayStart) -> None:
+        """Note the play's name and playbook, and which hosts it has."""
+        self._play = self._name(play.name)
+        self._enter(play.subject.play)
+        for host in play.hosts:
+            self._address_of(host)
+
+    def _enter(self, play: int) -> None:
+        """Record the playbook to which the following results belong."""
+        self.begun_plays.add(play)
+        playbook = self._course.playbook_of(play)
+        if playbook and playbook != self._playbook:
+            self._playbook = playbook
+            self.journal.add("starts", self._name(playbook), self._result_count)
+
+    def hosts_began(self, play: int, hosts: Iterable[str]) -> None:
+        """Record that `hosts` begin the play with this id. The batch before them is through its play."""
+        self._end_batch()
+        self._enter(play)
+        if self._playbook and not self._run.head.check_mode:
+            self._batch = self._playbook, play, [*hosts]
+            self.attempts.move(self._playbook, self._batch[2], BEGUN)
+            self.journal.flush()
+
+    def _end_batch(self) -> None:
+        batch, self._batch = self._batch, None
+        if batch is not None:
+            self.attempts.move(batch[0], self._course.without_later_play(*batch), FINISHED)
+
+    def play_ended(self, event: PlayEnd) -> None:
+        """Record the hosts that are through. One may have failed without a result, as under `any_errors_fatal`."""
+        if self._batch is not None:
+            playbook, outcome = self._batch[0], event.outcome
+            if outcome.goes_on:
+                self._end_batch()
+            failed = self.attempts.stages[playbook].keys() & (outcome.failed | outcome.unreachable)
+            self.attempts.move(playbook, failed, BEGUN)
+
+    def concluded(self, unfinished: Collection[str]) -> None:
         """Record that all hosts but the `unfinished` ones have come to the end of the run."""
-        self.journal.add("concluded")
-        for host in unfinished:
-            self.journal.add("unfinished", self._name(host))
+        self.attempts.conclude(unfinished)
 
-    def error_changed(self, playbook: str, hosts: Sequence[str], *, has_failed: bool) -> None:
-        """Record that an error keeps `playbook` from `hosts`, or does no longer. "" stands for a pull's checkout."""
-        if playbook:
-            self._add_addresses(hosts)
-        for host in hosts:
-            self.journal.add("errors", self._name(playbook), self._name(host), has_failed)
+    def reverting(self, playbooks: Iterable[Playbook], hosts: Collection[str]) -> list[str]:
+        """Record that `playbooks` are about to be undone or destroyed on `hosts`. Return their names in `attempts`."""
+        head = self._run.head
+        paths = dict(zip(head.identities, head.playbooks, strict=True))
+        for playbook in playbooks:
+            if playbook not in paths:
+                paths[playbook] = "/".join(playbook)
+                self.journal.add("playbooks", *map(self._name, (paths[playbook], *playbook)))
+            self.attempts.move(paths[playbook], hosts, BEGUN)
+        self.journal.flush()
+        self._course.announce()
+        return [*self.attempts.stages]
 
-    def start_failed(self, playbook: str) -> None:
-        """Record that `playbook` could not start, and that the hosts which it was meant for are unknown."""
-        self.journal.add("errors", self._name(playbook), "", True)  # noqa: FBT003  # a column
+    def add_finding(self, finding: Finding) -> None:
+        """Record a finding as it is."""
+        names = map(self._name, (finding.project, finding.playbook, finding.host))
+        self.journal.add("notes", *names, finding.address, finding.aspect, self._name(finding.result), finding.number)
 
-    def has_reached(self, hosts: Iterable[str]) -> bool:
-        """Whether a play has started for one of `hosts`."""
-        return not self._known_hosts.isdisjoint(hosts)
-
-    def drift_found(self, host: str, result: str, resources: int) -> None:
-        """Record how a check for drift has ended on `host`, and the number of `resources` that have drifted."""
-        self._add_addresses([host])
-        self.journal.add("drift", self._name(host), result, resources)
+    def handler_changed(self, playbook: Playbook, host: str, key: str, name: str, *, is_pending: bool) -> None:
+        """Record that a handler is pending on `host`, or is no longer."""
+        self.add_finding(Finding(*playbook, host, self._address_of(host), HANDLER + self._name(key), name, is_pending))
 
     def task_started(self, task: TaskStart) -> None:
         """Record a task. All batches of a play share one record."""
@@ -324,6 +393,8 @@ class HistoryRecorder(Reporter):
     def end(self, outcome: str, exit_code: int | None, *, summary: str = "", error: str = "") -> OSError | None:
         """Complete the journal. `error` is the message that ended the run. Return why writing failed, if it did."""
         journal = self._run.journal
+        if outcome == "ok":
+            self.attempts.conclude()
         if error and self._retention.max_bytes:
             self._add_output(0, {"failure": error})
         journal.add("end", time(), outcome, exit_code, summary)

@@ -1,6 +1,6 @@
 """The tables of the history's SQLite database, and the statements that bring older ones up to date."""
 
-SCHEMA_VERSION = 3
+SCHEMA_VERSION = 4
 _SCHEMA_1 = (
     """CREATE TABLE runs (
         run INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, kind TEXT, command TEXT, playbooks TEXT, directory TEXT,
@@ -51,7 +51,22 @@ _TO_SCHEMA_3 = (
 `outbox` and `sources` are the bookkeeping of `sharing`.
 """
 
-MIGRATIONS = (_SCHEMA_1, _TO_SCHEMA_2, _TO_SCHEMA_3)
+_WITHOUT_PLAYBOOK = "playbook IN (SELECT playbook FROM playbooks WHERE path = '')"
+_TO_SCHEMA_4 = (
+    "ALTER TABLE findings RENAME TO old_findings",
+    """CREATE TABLE findings (
+        run INTEGER, playbook INTEGER, host TEXT, address TEXT, aspect TEXT, result TEXT, number INTEGER,
+        PRIMARY KEY (run, aspect, playbook, host, address)) WITHOUT ROWID""",
+    "INSERT INTO findings SELECT * FROM old_findings",
+    "DROP TABLE old_findings",
+    f"UPDATE findings SET aspect = 'update' WHERE aspect = 'error' AND {_WITHOUT_PLAYBOOK}",  # noqa: S608  # constants
+    f"UPDATE latest SET aspect = 'update' WHERE aspect = 'error' AND {_WITHOUT_PLAYBOOK}",  # noqa: S608
+    "CREATE TABLE addresses (run INTEGER, host TEXT, address TEXT, PRIMARY KEY (run, host)) WITHOUT ROWID",
+    "CREATE TABLE limits (directory TEXT PRIMARY KEY, max_days INTEGER, max_bytes INTEGER) WITHOUT ROWID",
+)
+"""An `address` is now a whole `HostIdentity`. `limits` are those for the runs that were started in each directory."""
+
+MIGRATIONS = (_SCHEMA_1, _TO_SCHEMA_2, _TO_SCHEMA_3, _TO_SCHEMA_4)
 """At each schema's number, the statements that lead to the next one. A new file has the number 0."""
 
 UPDATE_LATEST = """
@@ -62,10 +77,12 @@ UPDATE_LATEST = """
     WHERE (excluded.began, excluded.id) >= (latest.began, latest.id)"""
 """The run that began last wins, so the order in which logs arrive does not matter."""
 
-WIDTHS = {"tasks": 8, "results": 8, "changes": 6, "hosts": 9, "outputs": 3}
+WIDTHS = {"tasks": 8, "results": 8, "changes": 6, "hosts": 9, "outputs": 3, "addresses": 3}
 """The number of columns of each table whose rows are entries of a run's log."""
 
-DETAILS = ("tasks", "results", "changes", "outputs")
+DETAILS = ("tasks", "results", "changes", "outputs", "addresses")
+IS_LISTED = "kind NOT IN ('drift', 'idle')"
+"""A check for drift and a `pull` that finds nothing new are there for `status` alone."""
 COUNTS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
 OUTCOMES = ("ok", "failed", "interrupted", "killed", "error", "declined", "running")
 STATUSES = ("unreachable", "failed", "interrupted", "rescued", "ignored", "changed", "ok", "skipped")

@@ -21,6 +21,9 @@ if TYPE_CHECKING:
 _TIME = (int, float)
 _COLUMNS: dict[str, tuple[Any, ...]] = {
     "run": (str, str, str, str, str, str, str, int, _TIME),
+    "version": (int,),
+    "attempts": (str, str, str),
+    "notes": (str, str, str, str, str, str, int),
     "scope": (int, str, str),
     "playbooks": (str, str, str),
     "starts": (str, int),
@@ -45,7 +48,7 @@ _MAX_NUMBER = 10**11  # as seconds, it is still a date
 
 
 def pack(tables: Tables) -> bytes:
-    """Return the shared part of a log that has ended."""
+    """Return the shared part of a log."""
     shared = {name: tables[name] for name in _COLUMNS if name in tables}
     return zlib.compress(json.dumps(shared, separators=(",", ":")).encode())
 
@@ -76,7 +79,7 @@ def _is_consistent(run_id: str, tables: Tables) -> bool:
     paths = json.loads(head[3])
     return (
         head[0] == run_id
-        and end[1] in set(OUTCOMES) - {"running"}
+        and end[1] in OUTCOMES
         and is_list(paths)
         and all(path == _checked(path, str) for path in paths)
         and all(row[1] in tasks and row[3] in STATUSES for row in tables.get("results", ()))

@@ -8,22 +8,36 @@ from fnmatch import fnmatchcase
 from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.history.findings import CHECK, DRIFT, ERROR, FAILURE, HANDLER, RUN, SUCCESS
+from pyplay.history.causes import Causes
+from pyplay.history.findings import CHECK, DRIFT, ERROR, FAILURE, HANDLER, IDLE, RUN, START, SUCCESS, UPDATE
 from pyplay.history.origin import playbook_identity
+from pyplay.history.rows import Rows
 from pyplay.report.shown import one_line
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
-    Aspects = dict[str, sqlite3.Row]  # the newest finding of each aspect
+    from pyplay.history.identity import HostIdentity
+    from pyplay.history.rows import Aspects, Playbook
 
 Document = dict[str, Any]
 
 FORMAT_VERSION = 1
-PROBLEMS = ("failed", "error", "unreachable", "interrupted", "incomplete", "never", "stale", "pending", "drift")
-STATES = (*PROBLEMS, "planned", "reverted", "ok")
+PROBLEMS = (
+    "failed",
+    "error",
+    "unreachable",
+    "interrupted",
+    "unfinished",
+    "incomplete",
+    "never",
+    "stale",
+    "pending",
+    "drift",
+)
+STATES = (*PROBLEMS, "planned", "reverted", "retired", "ok")
 RECENT_RUNS = 20
 
 
@@ -44,41 +58,29 @@ class StatusFilter:
     with_recent: bool = False
 
 
-def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, str], wanted: StatusFilter) -> Document:
-    """Return the status of `hosts`, which maps each name to its `origin.address_of`."""
-    playbooks = {number: (project, path) for number, project, path in database.execute("SELECT * FROM playbooks")}
-    chosen = _chosen(playbooks, wanted.playbooks)
-    addresses = {one_line(host): address for host, address in hosts.items()}
-    latest: dict[str, dict[int, Aspects]] = {}
-    of_hosts: dict[str, Aspects] = {}  # the findings that belong to no playbook
-    last_results = cache(partial(_last_results, database))
-    query = "SELECT latest.*, ended FROM latest LEFT JOIN runs USING (id) ORDER BY latest.began, id"
-    for finding in database.execute(query):
-        number, host, address, aspect = finding[:4]
-        if not _is_same_machine(addresses.get(host), address):
-            continue
-        if not playbooks[number][1]:
-            of_hosts.setdefault(host, {})[aspect] = finding
-        elif number in chosen:
-            latest.setdefault(host, {}).setdefault(number, {})[aspect] = finding
-    rows: dict[tuple[str, int], Document] = {}
+def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, HostIdentity], wanted: StatusFilter) -> Document:
+    """Return the status of `hosts`."""
+    findings = Rows(database, {one_line(host): identity for host, identity in hosts.items()})
+    is_chosen = cache(partial(_is_chosen, wanted.playbooks))
+    last_results, causes = cache(partial(_last_results, database)), Causes(database)
+    latest: dict[str, dict[Playbook, Aspects]] = {}
+    rows: dict[tuple[str, Playbook], Document] = {}
     for host in map(str, hosts):
         name = one_line(host)
-        # A playbook that cannot be read does not tell its hosts, so an error alone makes no row.
-        own = {number: aspects for number, aspects in latest.get(name, {}).items() if aspects.keys() != {ERROR}} or {
-            0: {}
-        }
-        for number in sorted(own, key=lambda number: playbooks.get(number, ())):
-            project, playbook = playbooks.get(number, (None, None))
-            failure = _open_failure(own[number], last_results)
-            row = _row(own[number], failure, of_hosts.get(name, {}), wanted.stale_before)
+        chosen = {playbook: aspects for playbook, aspects in findings.of(name).items() if is_chosen(playbook)}
+        latest[name] = {playbook: aspects for playbook, aspects in chosen.items() if aspects}
+        for playbook, aspects in (latest[name] or {("", ""): findings.without_playbook(name)}).items():
+            row = _row(aspects, _open_failure(aspects, last_results), causes, wanted.stale_before)
+            if chosen and not latest[name]:
+                row["states"] = ["retired"]
             if not wanted.states or not set(wanted.states).isdisjoint(row["states"]):
-                rows[name, number] = {"host": host, "project": project or None, "playbook": playbook, **row}
+                project, path = playbook
+                rows[name, playbook] = {"host": host, "project": project or None, "playbook": path or None, **row}
     if wanted.with_recent:
-        _add_recent(database, rows, addresses)
+        _add_recent(database, rows, findings)
     totals = {state: len({row["host"] for row in rows.values() if state in row["states"]}) for state in STATES}
     shows_errors = not wanted.states or "error" in wanted.states
-    not_started = [*_not_started(database, latest)] if shows_errors else []
+    not_started = _not_started(database, findings, latest) if shows_errors else []
     return {
         "format_version": FORMAT_VERSION,
         "has_problems": bool(not_started) or any(totals[state] for state in PROBLEMS),
@@ -89,34 +91,39 @@ def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, str], wanted:
     }
 
 
-def _not_started(database: sqlite3.Connection, latest: Mapping[str, Mapping[int, Aspects]]) -> Iterator[Document]:
-    """Yield the playbooks that have failed to start since they last ran on any of the hosts in `latest`.
+def _not_started(
+    database: sqlite3.Connection, findings: Rows, latest: Mapping[str, Mapping[Playbook, Aspects]]
+) -> list[Document]:
+    """Return the playbooks that have failed to start since they last ran on any of the hosts in `latest`.
 
     A playbook that has never run there, such as a mistyped one, is none of them.
     """
-    query = "SELECT * FROM latest JOIN playbooks USING (playbook) WHERE aspect = ? AND host = '' ORDER BY project, path"
-    for error in database.execute(query, (ERROR,)):
-        of_hosts = (playbooks.get(error["playbook"], {}) for playbooks in latest.values())
+    errors: dict[Playbook, sqlite3.Row] = {}
+    for error in database.execute("SELECT * FROM latest WHERE aspect = ? AND host = '' ORDER BY began", (ERROR,)):
+        _, playbook = findings.place_of(error)
+        of_hosts = (rows.get(playbook, {}) for host, rows in latest.items() if findings.is_about(error, host))
         times = [aspects[RUN]["began"] for aspects in of_hosts if RUN in aspects]
         if times and max(times) < error["began"]:
-            yield {"project": error["project"] or None, "playbook": error["path"], "run": _run(error)}
+            errors[playbook] = error
+    return [
+        {"project": project or None, "playbook": path, "run": _run(errors[project, path])}
+        for project, path in sorted(errors)
+    ]
 
 
-def _chosen(playbooks: Mapping[int, tuple[str, str]], patterns: Sequence[str]) -> set[int]:
-    """Return the numbers of the `playbooks` that `patterns` name. A file stands for that playbook of its project."""
-    chosen = set[int]() if patterns else set(playbooks)
+def _is_chosen(patterns: Sequence[str], playbook: Playbook) -> bool:
+    """Whether one of `patterns` names `playbook`. A file stands for that playbook of its project."""
     for pattern in patterns:
         if os.path.isfile(pattern):  # noqa: PTH113  # never raises
-            identity = tuple(map(one_line, playbook_identity(pattern)))
-            chosen.update(number for number, names in playbooks.items() if names == identity)
-        else:
-            chosen.update(number for number, (_, path) in playbooks.items() if fnmatchcase(f"/{path}", f"*/{pattern}"))
-    return chosen
+            if playbook == tuple(map(one_line, playbook_identity(pattern))):
+                return True
+        elif fnmatchcase(f"/{playbook[1]}", f"*/{pattern}"):
+            return True
+    return not patterns
 
 
-def _is_same_machine(now: str | None, recorded: str) -> bool:
-    """Whether two addresses of one name agree. An inventory for `pull` often gives none, which agrees with any."""
-    return now is not None and (now == recorded or not now or not recorded)
+def _newest(aspects: Aspects, *names: str) -> sqlite3.Row | None:
+    return max((aspects[name] for name in names if name in aspects), key=lambda row: row["began"], default=None)
 
 
 def _last_results(database: sqlite3.Connection, run_id: str) -> dict[str, float]:
@@ -130,7 +137,7 @@ def _last_results(database: sqlite3.Connection, run_id: str) -> dict[str, float]
 
 def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, float]]) -> sqlite3.Row | None:
     """Return the newest failure, unless a complete success has mended it."""
-    failure, success = aspects.get(FAILURE), aspects.get(SUCCESS)
+    failure, success = _newest(aspects, FAILURE, START), aspects.get(SUCCESS)
     if not failure or not success or failure["began"] > success["began"]:
         return failure
     if (failure["ended"] or 0) <= success["began"]:
@@ -140,31 +147,40 @@ def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, f
     return failure if failed > succeeded else None
 
 
-def _open_error(aspects: Aspects, of_host: Aspects) -> sqlite3.Row | None:
+def _open_error(aspects: Aspects) -> sqlite3.Row | None:
     """Return the error that has kept a run from the host, unless one has reached it since."""
     reached = aspects[RUN]["began"] if RUN in aspects else 0
-    errors = aspects.get(ERROR), of_host.get(ERROR)
+    errors = aspects.get(ERROR), aspects.get(UPDATE)
     return next((error for error in errors if error and error["number"] and error["began"] > reached), None)
 
 
-def _row(aspects: Aspects, failure: sqlite3.Row | None, of_host: Aspects, stale_before: float | None) -> Document:
-    last, success = aspects.get(RUN), aspects.get(SUCCESS)
+def _confirmed_at(aspects: Aspects) -> float:
+    """Return the time of the last success, or of a later `pull` that has found its revision to be the newest."""
+    success, idle = aspects.get(SUCCESS), aspects.get(IDLE)
+    if not success:
+        return 0
+    return max(success["began"], idle["began"] if idle and idle["revision"] == success["revision"] else 0)
+
+
+def _row(aspects: Aspects, failure: sqlite3.Row | None, causes: Causes, stale_before: float | None) -> Document:
+    last, success = _newest(aspects, RUN, START), aspects.get(SUCCESS)
     if failure and last and success and last["id"] == success["id"]:
         last = failure
     succeeded = success["began"] if success else 0
     # A complete success has made the planned changes, and put back what had drifted.
     planned, drift = (
         finding if finding and finding["began"] > succeeded else None
-        for finding in (aspects.get(CHECK), of_host.get(DRIFT))
+        for finding in (aspects.get(CHECK), aspects.get(DRIFT))
     )
-    pending = sorted(row["result"] for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"])
-    error = _open_error(aspects, of_host)
+    pending = sorted({row["result"] for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"]})
+    error, confirmed = _open_error(aspects), _confirmed_at(aspects)
+    unmended = error or failure
     result = last["result"] if last else "never"
     conditions = {
         result: result not in ("ok", "partial"),
         "error": error,
         "incomplete": result == "partial" and (failure or not success),
-        "stale": stale_before is not None and result not in ("never", "reverted") and succeeded < stale_before,
+        "stale": stale_before is not None and result not in ("never", "reverted") and confirmed < stale_before,
         "pending": pending,
         "drift": drift and (drift["number"] or drift["result"] == "replaced"),
         "planned": planned and planned["number"],
@@ -173,7 +189,9 @@ def _row(aspects: Aspects, failure: sqlite3.Row | None, of_host: Aspects, stale_
         "states": [state for state in STATES if conditions.get(state)] or ["ok"],
         "last_run": last and _run(last),
         "last_success": success and _run(success),
+        "confirmed": _timestamp(confirmed) if confirmed else None,
         "error": error and _run(error),
+        "cause": unmended and causes.of(unmended["id"], unmended["host"]),
         "pending_handlers": pending,
         "planned": planned and _run(planned),
         "drift": drift and _run(drift),
@@ -197,9 +215,7 @@ def _timestamp(seconds: float) -> str:
     return datetime.fromtimestamp(seconds, UTC).isoformat(timespec="seconds")
 
 
-def _add_recent(
-    database: sqlite3.Connection, rows: Mapping[tuple[str, int], Document], addresses: Mapping[str, str]
-) -> None:
+def _add_recent(database: sqlite3.Connection, rows: Mapping[tuple[str, Playbook], Document], findings: Rows) -> None:
     """Give each row its `recent` real runs, newest first."""
     for row in rows.values():
         row["recent"] = []
@@ -209,10 +225,10 @@ def _add_recent(
         "FROM runs CROSS JOIN findings USING (run) WHERE aspect = ? ORDER BY began DESC"
     )
     for finding in database.execute(query, (RUN,)):
-        host, number, address = finding[:3]
-        if (host, number) in unfilled and _is_same_machine(addresses[host], address):
-            unfilled[host, number].append(_run(finding))
-            if len(unfilled[host, number]) == RECENT_RUNS:
-                del unfilled[host, number]
+        place = findings.place_of(finding)
+        if place in unfilled and findings.is_about(finding, place[0]):
+            unfilled[place].append(_run(finding))
+            if len(unfilled[place]) == RECENT_RUNS:
+                del unfilled[place]
         if not unfilled:
             return

@@ -58,6 +58,11 @@ def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
 
 def notes(row: Document) -> Iterator[str]:
     """Yield what is outstanding on the host of `row`."""
+    if "unfinished" in row["states"]:
+        yield "still running, or ended without a report"
+    if cause := row["cause"]:
+        place = f" on {cause['host']}" if cause["host"] != one_line(row["host"]) else ""
+        yield ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", cause["message"]]))
     if row["error"]:
         yield f"error in run {row['error']['id']}"
     if row["pending_handlers"]:
@@ -74,8 +79,12 @@ def name_lines(status: Document) -> list[str]:
     return [*dict.fromkeys(one_line(row["host"]) for row in status["rows"])] or ["!all"]
 
 
+def _epoch(timestamp: str | None) -> int:
+    return int(datetime.fromisoformat(timestamp).timestamp()) if timestamp else 0
+
+
 def _seconds(run: Document | None) -> int:
-    return int(datetime.fromisoformat(run["began"]).timestamp()) if run else 0
+    return _epoch(run["began"]) if run else 0
 
 
 def _changes(run: Document | None) -> int:
@@ -85,6 +94,7 @@ def _changes(run: Document | None) -> int:
 _METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (
     ("last_run_timestamp_seconds", "last_run", _seconds, "When the last real run began, or 0."),
     ("last_success_timestamp_seconds", "last_success", _seconds, "When the last complete success began, or 0."),
+    ("confirmed_timestamp_seconds", "confirmed", _epoch, "The last complete success, or a later idle pull, or 0."),
     ("changed_tasks", "last_run", _changes, "Tasks that changed something in the last real run."),
     ("planned_tasks", "planned", _changes, "Tasks that would change something, by the last plan or check."),
     ("drifted_resources", "drift", _changes, "Resources of the host that have drifted."),
@@ -94,14 +104,15 @@ _METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (
 
 def prometheus_lines(status: Document) -> Iterator[str]:
     """Yield gauges in Prometheus's text format. They have no timestamps, which the textfile collector refuses."""
-    labelled = [(_labels(row, "host", "project", "playbook"), row) for row in status["rows"]]
+    inventory = _labels(status, "inventory")
+    labelled = [(f"{inventory},{_labels(row, 'host', 'project', 'playbook')}", row) for row in status["rows"]]
     yield from _heading("status_complete", "Whether the shared history, if there is one, could be read.")
-    yield f"pyplay_status_complete {int(status['complete'])}"
+    yield f"pyplay_status_complete{{{inventory}}} {int(status['complete'])}"
     yield from _heading("hosts", "Hosts that are in this state with some playbook.")
-    yield from (f'pyplay_hosts{{state="{state}"}} {status["totals"][state]}' for state in STATES)
+    yield from (f'pyplay_hosts{{{inventory},state="{state}"}} {status["totals"][state]}' for state in STATES)
     yield from _heading("playbook_not_started", "1 for each playbook whose latest run could not start.")
     for entry in status["not_started"]:
-        yield f"pyplay_playbook_not_started{{{_labels(entry, 'project', 'playbook')}}} 1"
+        yield f"pyplay_playbook_not_started{{{inventory},{_labels(entry, 'project', 'playbook')}}} 1"
     yield from _heading("host_state", "1 for each state that the host is in.")
     for labels, row in labelled:
         yield from (f'pyplay_host_state{{{labels},state="{state}"}} 1' for state in row["states"])

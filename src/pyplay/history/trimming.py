@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 _DAY = 86400
 _NOT_NEWEST = "began < (SELECT max(began) FROM runs)"
-_NOT_LAST_OF_A_HOST = "id NOT IN (SELECT id FROM latest WHERE aspect = 'run')"
+_NOT_LAST_OF_A_HOST = "id NOT IN (SELECT id FROM latest WHERE aspect IN ('run', 'start'))"
 
 
 def drop(database: sqlite3.Connection, condition: str, *values: object) -> int:
@@ -25,9 +25,17 @@ def drop(database: sqlite3.Connection, condition: str, *values: object) -> int:
     return len(runs)
 
 
+def drop_running(database: sqlite3.Connection, condition: str, *values: object) -> None:
+    """Remove the unended runs that meet `condition`, with their mark on the status, to make way for newer logs."""
+    if drop(database, f"outcome = 'running' AND {condition}", *values):
+        running = "FROM runs WHERE outcome = 'running'"
+        database.execute(f"DELETE FROM latest WHERE aspect = 'start' AND id NOT IN (SELECT id {running})")
+        database.execute(UPDATE_LATEST.format(condition=f"run IN (SELECT run {running})"))
+
+
 def drop_before(database: sqlite3.Connection, before: float) -> int:
     """Remove the runs that began `before`, but the newest of each host and playbook. Return their number."""
-    return drop(database, f"began < ? AND outcome != 'running' AND {_NOT_LAST_OF_A_HOST}", before)
+    return drop(database, f"began < ? AND NOT (outcome = 'running' AND is_own) AND {_NOT_LAST_OF_A_HOST}", before)
 
 
 def delete(database: sqlite3.Connection, run_id: str) -> None:
@@ -37,26 +45,34 @@ def delete(database: sqlite3.Connection, run_id: str) -> None:
         database.execute(UPDATE_LATEST.format(condition="true"))
 
 
-def trim(database: sqlite3.Connection, max_days: int, max_bytes: int) -> None:
-    """Drop the runs that are too old, and then the oldest ones until the rest fits. A limit of 0 is no limit.
+def set_limits(database: sqlite3.Connection, run_id: str, max_days: int, max_bytes: int) -> None:
+    """Set the limits for all runs from the directory of the run `run_id`, whose `ansible.cfg` has chosen them."""
+    statement = "INSERT OR REPLACE INTO limits SELECT directory, ?, ? FROM runs WHERE id = ?"
+    database.execute(statement, (*(min(max(limit, 0), 10**13) for limit in (max_days, max_bytes)), run_id))
+
+
+def trim(database: sqlite3.Connection) -> None:
+    """Drop the runs that are too old, and then the oldest ones while the file is larger than their limit. 0 is none.
 
     The newest run stays, and so does the newest of each host and playbook. If those alone are too large, the older
     ones keep only their head and recap.
     """
     spare = f"{_NOT_NEWEST} AND {_NOT_LAST_OF_A_HOST}"
-    if max_days > 0:
-        drop(database, f"began < ? AND {spare}", time.time() - min(max_days, 10**6) * _DAY)
-    if not 0 < max_bytes < _used_bytes(database):
-        return
-    query = f"SELECT run, {spare} FROM runs WHERE {_NOT_NEWEST} ORDER BY 2 DESC, began"
-    for run, is_spare in database.execute(query).fetchall():
+    max_days = "(SELECT nullif(max_days, 0) FROM limits WHERE limits.directory = runs.directory)"
+    drop(database, f"began < ? - {max_days} * {_DAY} AND {spare}", time.time())
+    drop(database, "kind = 'idle' AND id NOT IN (SELECT id FROM latest WHERE aspect = 'idle')")
+    query = (
+        f"SELECT run, {spare}, max_bytes FROM runs JOIN limits USING (directory) "
+        f"WHERE max_bytes BETWEEN 1 AND ? AND {_NOT_NEWEST} ORDER BY 2 DESC, began"
+    )
+    for run, is_spare, max_bytes in database.execute(query, (_used_bytes(database),)).fetchall():
+        if _used_bytes(database) <= max_bytes:
+            continue
         if is_spare:
             drop(database, "run = ?", run)
         else:
             for table in DETAILS:
                 database.execute(f"DELETE FROM {table} WHERE run = ?", (run,))
-        if _used_bytes(database) <= max_bytes:
-            return
 
 
 def _used_bytes(database: sqlite3.Connection) -> int:

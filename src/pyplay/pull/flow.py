@@ -55,19 +55,23 @@ def pull(
         say(f"Sleeping for {seconds} seconds...")
         time.sleep(seconds)
     with _locked(directory) as lock:
-        inside = replace(caller, zygote=None, warnings=())
+        inside = replace(caller, zygote=None, warnings=(), is_pull=True)
         names = split_pattern(request.run.limit) if request.run.limit else _own_names(fqdn)
         updates = Updates(directory, lock.with_suffix(".failed"), names, inside)
+        due = lock.with_suffix(".due")  # exists from a change of the checkout until a real run begins
         try:
             code, changed = _update(request, directory, caller)
+            if changed:
+                due.touch()
             may_run = not code or (request.force and not request.repository.verify_commit and directory.is_dir())
             in_checkout = _request_in(directory, request.run, fqdn) if may_run else None
         except AuthorError as error:
             updates.failed(f"The pull has ended with the error `{error.diagnostics[0].code}`.")
             raise
-        if not code:
+        if not code and in_checkout is not None:
             updates.succeeded()
-            if request.only_if_changed and not changed:
+            if request.only_if_changed and not due.exists():
+                updates.idle(in_checkout.playbooks)
                 say("Repository has not changed, quitting.")
                 return 0
         try:
@@ -75,6 +79,8 @@ def pull(
                 return code
             if code:
                 say("The repository could not be updated; running the playbook that is already there.")
+            if not in_checkout.check:
+                due.unlink(missing_ok=True)
             with chdir(directory):
                 run_code = run(in_checkout, inside)
         finally:

@@ -21,9 +21,10 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.engine.render import flattened
 from pyplay.engine.state import Phase
-from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_key
+from pyplay.resume.pending_store import StoredHandlers
 from pyplay.resume.sent_task import SentTask
+from pyplay.run.stack_names import playbook_name
 from pyplay.source.booleans import read_boolean
 from pyplay.source.reads import is_credential
 
@@ -39,7 +40,7 @@ if TYPE_CHECKING:
     from pyplay.engine.state import HostState
     from pyplay.history.recorder import HistoryRecorder
     from pyplay.playbook.model import Block, Play, Task
-    from pyplay.resume.pending_files import HandlersOfApplies
+    from pyplay.resume.pending_store import PendingStore
     from pyplay.resume.places import Stage
     from pyplay.run.project import Project
 
@@ -100,14 +101,14 @@ class ProgressJournal(ForwardingObserver):
         self.stages: list[tuple[Stage, Sequence[str]]] = []
         self.log = ProgressListener()
         self.history: HistoryRecorder | None = None
-        self._applies: HandlersOfApplies | None = None
+        self._applies: PendingStore | None = None
         self._open: dict[tuple[str, str], SentTask] = {}  # by host and address
         self._batch_count, self._has_warned = 0, False
         self._runs_earlier = project.request.run_pending_handlers or project.settings.run_pending_handlers
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
         self._begin_playbook(playbooks[0][0])
 
-    def attach(self, history: HistoryRecorder | None, applies: HandlersOfApplies | None) -> None:
+    def attach(self, history: HistoryRecorder | None, applies: PendingStore | None) -> None:
         """Before the first play, connect a real run with the history and the ledger. A rehearsal has neither."""
         self.history, self._applies = history, applies
         self._begin_playbook(self._playbook)
@@ -116,7 +117,8 @@ class ProgressJournal(ForwardingObserver):
         self._playbook = name
         self._earlier: dict[str, dict[str, str]] = {}  # of the hosts that the playbook has met
         history = None if self.is_dry else self.history
-        self.files = PendingFiles(name, self.context.inventory, self._warn_not_stored, history, self._applies)
+        playbook = playbook_name(self.project, name)
+        self.files = StoredHandlers(self.project, [playbook], self._applies, history, on_error=self._warn_not_stored)
         save = None if self.is_dry else self._save_pending
         self.pending = PendingHandlers(
             self.context.observer, {}, save, on_run=self._clear_handler, warn=self._warn_of_earlier
@@ -238,7 +240,7 @@ class ProgressJournal(ForwardingObserver):
         self._batch_count += 1
         self.pending.batch_made(batch)
         if self.history is not None:
-            self.history.hosts_began(self._playbook, filter(self.takes_part, batch.hosts))
+            self.history.hosts_began(batch.play.id, filter(self.takes_part, batch.hosts))
 
     def stage_began(self, units: Sequence[Task | Block], rescued: Collection[Task], hosts: Sequence[str]) -> None:
         """Remember the blocks of the stage, which the hosts' states do not show."""

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.resume.journal import ProgressJournal
     from pyplay.resume.model import Checkpoint
-    from pyplay.resume.pending_files import HandlersOfApplies
+    from pyplay.resume.pending_store import PendingStore
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -30,7 +30,7 @@ def tracked(
     project: Project,
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
-    applies: HandlersOfApplies | None,
+    applies: PendingStore | None,
     context: RunContext,
 ) -> Generator[RunContext]:
     """Yield the context for a run that starts at the beginning."""
@@ -43,7 +43,7 @@ def tracked(
 
 @contextmanager
 def concluding(
-    journal: ProgressJournal, console: Console, applies: HandlersOfApplies | None, resumed: Checkpoint | None = None
+    journal: ProgressJournal, console: Console, applies: PendingStore | None, resumed: Checkpoint | None = None
 ) -> Generator[None]:
     """Log the progress during the block. Then keep the log, or delete the checkpoints that a success makes obsolete."""
     journal.attach(console.history() if console.history else None, applies)

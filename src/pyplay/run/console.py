@@ -70,6 +70,7 @@ class Console:
         self._reporters: dict[str, Sequence[Reporter]] = {}
         self._later: list[Callable[[], Reporter]] = []
         self.history: Callable[[], HistoryRecorder] | None = None
+        self.before_dying: Callable[[], None] = lambda: None  # called if a signal is about to end the process
         self.project: Project | None = None
         self._diffs: EventDiffs | None = None
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import threading
+import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, TypeVar
 
@@ -15,13 +16,14 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 T = TypeVar("T")
-_SECONDS = 1.5
+_SECONDS = 1.8
 
 
-def without_hanging(project: Project, url: str | None, work: Callable[[], T]) -> T:
+def without_hanging(project: Project, url: str | None, work: Callable[[], T], most: float = _SECONDS) -> T:
     """Return what `work` returns, which uses the database at `url`. Raises AuthorError, also if that takes too long.
 
-    A server that has not answered once is not asked again by this command. A file is always waited for.
+    All of a command's requests to one server share the time, and this one gets at `most` that many seconds of it. The
+    work goes on after that. A file is always waited for.
     """
     if not url or "://" not in url:
         return work()
@@ -34,15 +36,17 @@ def without_hanging(project: Project, url: str | None, work: Callable[[], T]) ->
         except Exception as error:  # noqa: BLE001  # raised again in the caller's thread
             errors.append(error)
 
-    if url not in project.silent_databases:
+    waited = project.database_waits.get(url, 0)
+    if waited < _SECONDS:
         _load_driver()
         thread = threading.Thread(target=call, daemon=True)  # it must not hold up the exit either
         thread.start()
-        thread.join(_SECONDS)
+        began = time.monotonic()
+        thread.join(min(most, _SECONDS - waited))
+        project.database_waits[url] = waited + time.monotonic() - began
     if errors:
         raise errors[0]
     if not results:
-        project.silent_databases.add(url)
         raise AuthorError.of("database", f"the database has not answered within {_SECONDS} s")
     return results[0]
 

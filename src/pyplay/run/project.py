@@ -39,6 +39,7 @@ if TYPE_CHECKING:
 
     from pyplay.config.options import RunOptions
     from pyplay.content.collection_finder import Collections
+    from pyplay.history.identity import HostIdentities
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
     from pyplay.plugins.adapters.user_plugins import UserPlugins
@@ -76,7 +77,8 @@ class Project:
         limits.install(self.settings)
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self.warned: set[tuple[str, str]] = set(earlier.warned if earlier else ())
-        self.silent_databases: set[str] = set()  # see `patience`
+        self.database_waits: dict[str, float] = {}  # see `patience`
+        self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the flow that is to run them
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append
         self.vault: VaultSecrets = earlier.vault if earlier else vault_secrets(request, self.settings, self.warn)
@@ -171,6 +173,21 @@ class Project:
     def inventory(self) -> Inventory:
         """The inventory of all sources."""
         return self._with_plugin_variables(self._parsed_inventory)
+
+    @property
+    def workspace(self) -> str:
+        """The name of the ledger's workspace."""
+        return self.request.workspace or self.settings.workspace
+
+    @cached_property
+    def identities(self) -> HostIdentities:
+        """What tells the inventory's hosts from their namesakes in others."""
+        from pyplay.history.identity import HostIdentities  # noqa: PLC0415  # listings need neither
+        from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415
+
+        directory = next(iter(self.directories), self.directory)
+        files = VarsFiles(directory, vault=self.vault, extensions=self.settings.yaml_valid_extensions)
+        return HostIdentities(self.inventory, files, self.extra_vars, self.workspace, is_pulling=self.caller.is_pull)
 
     @cached_property
     def _parsed_inventory(self) -> Inventory:

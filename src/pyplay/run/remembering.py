@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from contextlib import suppress
 from time import time
-from typing import TYPE_CHECKING, Any, Self
+from typing import TYPE_CHECKING, Self
 
 from pyplay.contract.exit_codes import INTERRUPTED
 from pyplay.diagnostics.errors import AuthorError, InventoryError, PyplayError
@@ -14,29 +14,49 @@ from pyplay.source.state import state_directory
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
     from types import TracebackType
 
+    from pyplay.history.findings import Finding
     from pyplay.history.recorder import HistoryRecorder, RunHead
     from pyplay.run.console import Console
+    from pyplay.run.intentions import Intentions
     from pyplay.run.project import Project
 
 _SHOW_DIFFS = frozenset({"default", "yaml", "debug", "skippy", "actionable", "stderr", "minimal", "json", "jsonl"})
 _SHOW_FAILURES = _SHOW_DIFFS | {"default_without_diff", "oneline"}
+_START_SECONDS = 0.6
 _MEGABYTE = 1024 * 1024
 _MAX_OUTPUT_BYTES = 32 * _MEGABYTE
 
 
 def remembered(
-    project: Project, console: Console, kind: str, work: Callable[[], int], words: Sequence[str] | None = None
+    project: Project,
+    console: Console,
+    kind: str,
+    work: Callable[[], int],
+    words: Sequence[str] | None = None,
+    *,
+    only: Collection[str] | None = None,
 ) -> int:
     """Call `work`, record it as a run of the kind `kind`, and return its exit code. Errors are also logged.
 
-    `Remembering.watch` explains `words`.
+    `Remembering.watch` explains `words` and `only`.
     """
     with Remembering() as run, console.logging_errors():
-        run.watch(project, console, kind, words)
+        run.watch(project, console, kind, words, only)
         return run.ended(work())
+
+
+def remember_findings(
+    project: Project, console: Console, kind: str, findings: Iterable[Finding], words: Sequence[str] | None = None
+) -> bool:
+    """Record a command that contacts no host, and only has `findings` for the status. Return whether that worked."""
+    with Remembering() as run:
+        run.watch(project, console, kind, words)
+        run.ended(0)
+        run.note(findings)
+    return run.is_recorded
 
 
 class Remembering:
@@ -45,23 +65,32 @@ class Remembering:
     def __init__(self) -> None:
         self._run: _WatchedRun | None = None
         self._ending: tuple[str, int | None, str] = "error", None, ""
+        self.is_recorded = False
         self._expected: tuple[RunRequest, str] | None = None
 
     def expect(self, request: RunRequest, kind: str) -> None:
         """Record the run of `request` even if an error comes before `watch`, as with a broken `ansible.cfg`."""
         self._expected = request, kind
 
-    def watch(self, project: Project, console: Console, kind: str, words: Sequence[str] | None = None) -> None:
+    def watch(
+        self,
+        project: Project,
+        console: Console,
+        kind: str,
+        words: Sequence[str] | None = None,
+        only: Collection[str] | None = None,
+    ) -> None:
         """Record what `console` reports, in place of anything before: an apply replaces the plan that it has made.
 
         `words` begin the command line, if the project's request does not tell them. The options follow, unless the
-        request was stored by another command.
+        request was stored by another command. A resumed run is meant for `only` some hosts.
         """
         if self._run is not None:
             self._run.recorder.discard()
         self._expected = None
         is_recorded = project.settings.history and not is_root_in_users_home()
-        self._run = _WatchedRun(project, console, kind, words) if is_recorded else None
+        self._run = _WatchedRun(project, console, kind, words, only) if is_recorded else None
+        console.before_dying = lambda: self._end("interrupted", None, "", None)
 
     def ended(self, code: int, outcome: str = "") -> int:
         """Note how the command ended, and return `code`. By default, the outcome follows from that exit code."""
@@ -72,28 +101,11 @@ class Remembering:
         """Note that the command has made a plan. Its exit code is not recorded, since that depends on its options."""
         self._ending = "ok" if complete else "failed", None, summary
 
-    def drift_found(self, document: Mapping[str, Any], hosts: Sequence[str], *, of_all_stacks: bool) -> None:
-        """Note that the command has looked for drift on `hosts`. `document` is what `drift --json` prints."""
-        self.planned(f"Drifted resources: {document['totals']['drifted']}.", complete=document["complete"])
-        if self._run is None:
-            return
-        reports = document["hosts"]
-        # Hosts may have their resources on another machine, such as the controller.
-        counts = dict.fromkeys([*reports, *(hosts if document["complete"] else ())], 0)
-        for machine, report in reports.items():
-            for host in (host for resource in report["drifted"] for host in {machine, *resource["for_hosts"]}):
-                counts[host] = counts.get(host, 0) + (not document["accepted"])
-        for host, count in counts.items():
-            status = reports[host]["status"] if host in reports else "probed"
-            self._run.recorder.drift_found(
-                host, ("ok" if of_all_stacks else "partial") if status == "probed" else status, count
-            )
-
-    def update_ended(self, hosts: Sequence[str], summary: str, *, has_failed: bool) -> None:
-        """Note whether a pull has a playbook that is up to date. `hosts` are the names of its machine."""
-        self._ending = "failed" if has_failed else "ok", None, summary
+    def note(self, findings: Iterable[Finding]) -> None:
+        """Add `findings` for the status."""
         if self._run is not None:
-            self._run.recorder.error_changed("", hosts, has_failed=has_failed)
+            for finding in findings:
+                self._run.recorder.add_finding(finding)
 
     def __enter__(self) -> Self:
         return self
@@ -110,8 +122,12 @@ class Remembering:
         if self._expected is not None and isinstance(error, AuthorError):
             self._ending = "error", None, f"The run could not start: error[{error.diagnostics[0].code}]."
             self._watch_unopened(*self._expected)
-        if self._run is not None:
-            self._run.end(*self._ending, error)
+        self._end(*self._ending, error)
+
+    def _end(self, outcome: str, code: int | None, summary: str, error: BaseException | None) -> None:
+        run, self._run = self._run, None
+        if run is not None:
+            self.is_recorded = run.end(outcome, code, summary, error)
 
     def _watch_unopened(self, request: RunRequest, kind: str) -> None:
         with suppress(AuthorError, OSError, ImportError):  # the user is to see the run's own error
@@ -136,11 +152,21 @@ def is_root_in_users_home() -> bool:
 
 
 class _WatchedRun:
-    def __init__(self, project: Project, console: Console, kind: str, words: Sequence[str] | None) -> None:
+    def __init__(
+        self, project: Project, console: Console, kind: str, words: Sequence[str] | None, only: Collection[str] | None
+    ) -> None:
         self._project, self._console, self._kind, self._words = project, console, kind, words
         self._began, self._state = time(), state_directory(os.environ)
+        self._is_real = kind in ("run", "apply", "resume") and not project.request.check
+        self._only = only if self._is_real else ()
         console.history = lambda: self.recorder
         console.add_later(console.history)
+
+    @cached_property
+    def _intentions(self) -> Intentions:
+        from pyplay.run.intentions import Intentions  # noqa: PLC0415  # not before the zygote is forked
+
+        return Intentions(self._project, self._only, self._share_start)
 
     @cached_property
     def recorder(self) -> HistoryRecorder:
@@ -157,13 +183,16 @@ class _WatchedRun:
             max_bytes=room if settings.history_output else 0,
             diff_context=max(0, settings.diff_context),
         )
-        return HistoryRecorder(self._state, self._describe, retention, self._project.secrets.mask_originals)
+        return HistoryRecorder(
+            self._state, self._describe, retention, self._project.secrets.mask_originals, self._intentions
+        )
 
     def _describe(self) -> RunHead:
         from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
 
-        from pyplay.history.origin import address_of, ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
+        from pyplay.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
         from pyplay.history.recorder import RunHead  # noqa: PLC0415
+        from pyplay.run.stack_names import playbook_name  # noqa: PLC0415
         from pyplay.source.user import who_am_i  # noqa: PLC0415
 
         request, defaults = self._project.request, RunRequest().options()
@@ -187,20 +216,13 @@ class _WatchedRun:
             check_mode=request.check or self._kind == "drift",
             is_plan=request.planning,
             began=self._began,
-            identities=[self._identity(str(directory / path)) for path in request.playbooks],
+            identities=[playbook_name(self._project, str(directory / path)) for path in request.playbooks],
             is_whole=runs_all_tasks(self._project),
             job=job,
             own_name=self._own_name(),
             destination=destination_of(self._project.settings),
-            address_of=lambda host: address_of(self._project.inventory, host),
+            address_of=lambda host: str(self._project.identities.of(host)),
         )
-
-    def _identity(self, path: str) -> tuple[str, str]:
-        """Return what the status calls a playbook. With `--stack`, one playbook serves several deployments."""
-        from pyplay.history.origin import playbook_identity  # noqa: PLC0415  # not before the zygote is forked
-
-        identity, stack = playbook_identity(path), self._project.request.stack
-        return ("", stack) if stack and stack != identity[1] else identity
 
     def _own_name(self) -> str:
         """Return this machine's name if the run is a `pull`, whose limit lists all the names that it may have."""
@@ -213,65 +235,84 @@ class _WatchedRun:
         inventory = vars(self._project).get("inventory")  # the run may have ended before it was loaded
         return next((name for name in names if inventory and name in inventory.hosts), os.uname().nodename)
 
-    def end(self, outcome: str, code: int | None, summary: str, error: BaseException | None) -> None:
+    def end(self, outcome: str, code: int | None, summary: str, error: BaseException | None) -> bool:
+        """Complete the run's log, store it and share it. Return whether the log was written."""
         try:
             from pyplay.history.database import store_journals  # noqa: PLC0415  # needed only now
         except ImportError as missing:  # Python can be built without SQLite
             self.recorder.discard()
             self._remark(f"The run is not in the history: {missing}")
-            return
+            return False
         settings, message = self._project.settings, ""
         if isinstance(error, AuthorError):
             message = "\n".join(diagnostic.message for diagnostic in error.diagnostics)
         elif error is not None and outcome == "error":
             message = str(error) if isinstance(error, PyplayError) else f"{type(error).__name__}: {error}"
-        is_real = self._kind in ("run", "apply") and not self._project.request.check
-        if is_real and self._has_lost_its_inventory():
-            summary = "An inventory source could not be read, and no host was reached."
-            self._note_missed([])
-        elif is_real and outcome == "error" and not self._words:
-            self._note_missed([] if isinstance(error, InventoryError) else self._possible_hosts())
+        if self._is_real:
+            self.recorder.intend()  # a run that was refused has not started
+            summary = summary or ("An inventory source could not be read." if self._unread_sources() else "")
+            for finding in self._last_findings(outcome, error):
+                self.recorder.add_finding(finding)
         failure = self.recorder.end(outcome, code, summary=summary, error=self._project.secrets.mask(message))
         if failure is not None:
             self._remark(f"The run is not in the history: cannot write in {self._state}: {failure.strerror}")
-            return
+            return False
         try:
             store_journals(
-                self._state, max_days=settings.history_max_days, max_bytes=settings.history_max_size * _MEGABYTE
+                self._state,
+                self.recorder.head.id,
+                max_days=settings.history_max_days,
+                max_bytes=settings.history_max_size * _MEGABYTE,
             )
         except AuthorError as problem:
             self._remark(f"The run is not in the history yet: {problem.diagnostics[0].message}")
-            return
-        if settings.history_url:
-            self._share()
+        else:
+            if settings.history_url:
+                self._share()
+        return True
 
-    def _has_lost_its_inventory(self) -> bool:
-        """Whether a source is unreadable, and no host was reached. As in Ansible, such a run only warns and exits 0."""
+    def _unread_sources(self) -> list[str]:
+        """Return the inventory sources that could not be read. As in Ansible, a run only warns of them."""
         inventory = vars(self._project).get("inventory")  # the run may have ended before it was loaded
-        if inventory is None or all(inventory.parsed.values()):
-            return False
-        return not self.recorder.has_reached(inventory.hosts)
+        return [source for source, is_read in inventory.parsed.items() if not is_read] if inventory else []
 
-    def _possible_hosts(self) -> list[str]:
-        """Return the hosts within `--limit`, or none if they are unknown. The plays may be unknown in any case."""
-        from pyplay.inventory.patterns import names_within  # noqa: PLC0415  # not before the zygote is forked
+    def _last_findings(self, outcome: str, error: BaseException | None) -> Iterator[Finding]:
+        """Yield what a real run says about the hosts that it has made no attempt on."""
+        from pyplay.history.findings import ERROR, NOT_REACHED, Finding  # noqa: PLC0415  # not before the zygote is forked
+        from pyplay.run import status_notes  # noqa: PLC0415
+        from pyplay.run.stack_names import declared_moves  # noqa: PLC0415
 
-        project = self._project
-        if not all(map(os.path.isfile, project.request.playbooks)):  # a mistyped name is worth no inventory
-            return []
-        project.send_warnings_to(lambda _: None)  # the inventory's would distract from the error
-        try:
-            return [*names_within(project.inventory, project.options.limit or "all")]
-        except AuthorError:  # the inventory is broken, too
-            return []
+        project, recorder, head = self._project, self.recorder, self.recorder.head
+        is_saved_destroy = self._words and not project.playbooks and (recorder.attempts.stages or not error)
+        if recorder.is_withdrawn or is_saved_destroy:
+            return
+        if project.playbooks and not head.is_plan:
+            yield from status_notes.of_moves(project, declared_moves(project))
+        for path, playbook in zip(head.playbooks, head.identities, strict=True):
+            hosts, unread = recorder.attempts.stages[path], self._unread_sources()
+            yield from status_notes.of_unread_sources(project, playbook, unread)
+            if not project.playbooks and head.own_name:
+                yield Finding(*playbook, head.own_name, "", ERROR, NOT_REACHED, 1)
+            elif not project.playbooks and (isinstance(error, InventoryError) or outcome == "interrupted"):
+                yield from status_notes.of_unread_sources(project, playbook, project.options.inventory_sources or [""])
+            elif self._intentions.has_unknown_hosts(path, recorder.begun_plays) and self._only is None:
+                yield from status_notes.of_unknown_plays(project, playbook, hosts)
+            elif outcome == "ok" and not (unread or head.own_name) and self._intentions.are_all_hosts(path, hosts):
+                yield from status_notes.of_other_hosts(project, playbook, hosts)
 
-    def _note_missed(self, hosts: Sequence[str]) -> None:
-        """Record an error for `hosts`. Without any, it counts for the playbooks as a whole."""
-        for playbook in self._project.request.playbooks:
-            if hosts:
-                self.recorder.error_changed(playbook, hosts, has_failed=True)
-            else:
-                self.recorder.start_failed(playbook)
+    def _share_start(self) -> None:
+        """Send the intended hosts. If that fails, the run says so when it cannot send its end either."""
+        head = self.recorder.head
+        if not (head.destination and self.recorder.attempts.stages) or head.is_plan:
+            return
+        with suppress(AuthorError, ImportError, OSError):
+            from pyplay.history.journal import journal_path, read_journal  # noqa: PLC0415  # only with a shared history
+            from pyplay.history.sharing import Sharing  # noqa: PLC0415
+            from pyplay.run.patience import without_hanging  # noqa: PLC0415
+
+            sharing = Sharing(self._state, self._project.settings)
+            if tables := read_journal(journal_path(self._state, head.id)):
+                without_hanging(self._project, sharing.url, lambda: sharing.announce(tables), _START_SECONDS)
 
     def _share(self) -> None:
         from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history

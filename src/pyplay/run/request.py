@@ -108,6 +108,7 @@ class Caller:
         exports_variables: Its output is variables for a program, so what vars plugins decrypt is not masked.
         warnings: Its own warnings, such as those about deprecated options.
         zygote: The process that will fork the workers, if it is already running.
+        is_pull: It runs a playbook that this machine has pulled for itself.
         live: The output of commands is shown while they run.
         reporters: They get the events of the run, besides the reporters that the settings select.
         settings: The settings to use instead of those of the environment and the configuration file.
@@ -116,6 +117,7 @@ class Caller:
 
     core_form: bool = False
     exports_variables: bool = False
+    is_pull: bool = False
     live: bool = False
     warnings: Sequence[Diagnostic] = ()
     zygote: Zygote | None = None

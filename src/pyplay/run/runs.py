@@ -185,12 +185,8 @@ def _run_plays(
     if project.caller.on_start is not None and not project.options.planning:
         project.caller.on_start(project.run_id)
 
-    def close_history() -> None:
-        if console.history is not None:
-            console.history().end("interrupted", None)
-
     with (
-        unwinding_on_signals(close_history) as defer_signals,
+        unwinding_on_signals(console.before_dying) as defer_signals,
         deferrable_ctrl_c(),
         RenderWatch(project.settings.template_timeout).watching(),
         callbacks or nullcontext(),

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
+_ALSO_NEEDED = ("ledger_url", "inventory", "workspace")
+
 
 def open_for_history(request: RunRequest) -> tuple[Project, Console]:
     """Return a project that has `request` and the settings of the history, but no hosts. Raises AuthorError."""
@@ -30,7 +32,7 @@ def open_for_history(request: RunRequest) -> tuple[Project, Console]:
 
 def _history_settings() -> Settings:
     """Return the settings of the history alone, since any other one may be what is broken."""
-    table = [row for row in SETTINGS if row.name.startswith("history") or row.name == "ledger_url"]
+    table = [row for row in SETTINGS if row.name.startswith("history") or row.name in _ALSO_NEEDED]
     directory = str(Path.cwd())
     try:
         return Settings(**read_settings(table, os.environ, directory, whole=False).values)

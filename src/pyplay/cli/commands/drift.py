@@ -50,6 +50,7 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     from pyplay.inventory.patterns import select_names  # noqa: PLC0415
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
     from pyplay.run.remembering import Remembering  # noqa: PLC0415
+    from pyplay.run.status_notes import of_drift  # noqa: PLC0415
 
     output_format = format_of(params)
     project, console = open_quietly(o.request(params), o.caller(params))
@@ -57,7 +58,8 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
         history.watch(project, console, "drift")
         document = masked_drift(project, accepts=accepts, diffs=not params["no_diff"])
         hosts = select_names(project.inventory, "all", limit=project.options.limit)
-        history.drift_found(document, hosts, of_all_stacks=not (project.request.stack or project.request.playbooks))
+        history.planned(f"Drifted resources: {document['totals']['drifted']}.", complete=document["complete"])
+        history.note(of_drift(project, document, hosts))
     show(document, console.output, output_format, is_drift=True)
     if not document["complete"]:
         return 1

@@ -23,13 +23,16 @@ from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe
+from pyplay.ledger.moves import move_of
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
 from pyplay.planning.record import editing
 from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
+from pyplay.run.remembering import remember_findings
 from pyplay.run.request import REQUEST_FIELDS
+from pyplay.run.status_notes import of_moves
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
@@ -129,6 +132,9 @@ def workspaces(_project: Project, ledger: Ledger) -> None:
 def move(project: Project, ledger: Ledger, *, old: str, new: str) -> None:
     """Rename a host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY."""
     editing.move(project, ledger, old, new)
+    if findings := [*of_moves(project, [move_of(old, new)])]:
+        opened = open_quietly(project.request, project.caller, earlier=project)
+        remember_findings(*opened, "move", findings, ("ledger", "mv", old, new))
     _print_line(f"Moved {old} to {new}")
 
 

@@ -17,10 +17,10 @@ from pyplay.config.settings import Settings, load_settings
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.history import text, trimming
 from pyplay.history.comparing import compare
-from pyplay.history.database import reading, writing
+from pyplay.history.database import writing
 from pyplay.history.queries import Document, History, RunFilter
 from pyplay.history.schema import OUTCOMES
-from pyplay.history.sharing import Sharing, synchronize
+from pyplay.history.sharing import Sharing, reading_shared
 from pyplay.resume import checkpoint_files
 from pyplay.source.state import state_directory
 
@@ -82,10 +82,11 @@ def _warn(warning: Diagnostic) -> None:
 def _history() -> Generator[History]:
     state = state_directory(os.environ)
     try:
-        synchronize(state, _settings(), _warn)
+        settings = _settings()
     except AuthorError as error:  # the local history can be read without the settings
         _warn(error.diagnostics[0])
-    with reading(state) as database:
+        settings = Settings()
+    with reading_shared(state, settings, _warn) as (database, _):
         yield History(database)
 
 
@@ -194,14 +195,13 @@ def delete(*, names: Sequence[str], before: float | None, shared: bool) -> None:
 
 def _delete_named(state: str, sharing: Sharing | None, names: Sequence[str]) -> None:
     with _history() as history:
-        outcomes = {run["id"]: run["outcome"] for run in map(history.find, names)}
-    for run_id, outcome in outcomes.items():
-        if outcome == "running":
+        runs = {run["id"]: run for run in map(history.find, names)}
+    for run_id, run in runs.items():
+        if run["outcome"] == "running" and run["is_own"]:  # another machine's may never report its end
             raise AuthorError.of("history", f"run {run_id} is still running", help="nothing was deleted; wait for it")
     if sharing is not None:
-        with sharing.server() as server:
-            server.delete([*outcomes])
+        sharing.delete(runs)
     with writing(state) as database:
-        for run_id in outcomes:
+        for run_id in runs:
             trimming.delete(database, run_id)
-    sys.stdout.writelines(f"Deleted run {run_id}.\n" for run_id in outcomes)
+    sys.stdout.writelines(f"Deleted run {run_id}.\n" for run_id in runs)

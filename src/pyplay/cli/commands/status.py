@@ -9,8 +9,10 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.history_options import painted, time_option, write_out
+from pyplay.cli.tools.ledger_options import WORKSPACE
 from pyplay.history import status_text
 from pyplay.history.status import PROBLEMS, STATES, Document, StatusFilter
+from pyplay.report.shown import one_line
 
 _FORMATS = ("table", "json", "names", "prometheus", "html")
 _OPTIONS = (
@@ -27,29 +29,41 @@ _OPTIONS = (
     o.option("--json", "as_json", is_flag=True, help="The same as --format json."),
     o.option("-o", "--out", default="-", metavar="FILE", help="Replace this file, all at once."),
     o.option("--exit-code", is_flag=True, help="Exit with 2 if a problem is shown."),
+    o.option("--retire", "retires", is_flag=True, help="Take the rows of PLAYBOOK or --limit out of the status."),
 )
 
 
 @click.command(cls=o.Command)
-@o.shared(_OPTIONS, o.INVENTORY_SOURCES, o.LIMIT, o.VAULT, o.COMMON)
+@o.shared(_OPTIONS, o.INVENTORY_SOURCES, o.LIMIT, WORKSPACE, o.VAULT, o.COMMON)
 @click.argument("patterns", nargs=-1, metavar="[PLAYBOOK]...")
-def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, **params: Any) -> int:
+def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retires: bool, **params: Any) -> int:
     """Show which hosts are failing, stale or never run, and who ran what last. Contacts no host.
 
     Exits with 1 if the shared history cannot be read, after showing what is known.
     """
-    from pyplay.run.fleet import status_of  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.fleet import retire, status_of  # noqa: PLC0415  # --help needs none of it
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
 
     if as_json and form not in (None, "json"):
         raise click.UsageError(f"--json contradicts --format {form}")
+    if retires and (form or as_json or exit_code or out != "-"):
+        raise click.UsageError("--retire shows no status, so it takes no --format, --json, -o or --exit-code")
+    if retires and not (params["patterns"] or params["limit"]):
+        raise click.UsageError("say which rows to retire: name a playbook, or give --limit")
     wanted = StatusFilter(
         playbooks=params["patterns"],
         states=[state for name in params["states"] for state in (PROBLEMS if name == "problem" else [name])],
         stale_before=params["stale"],
         with_recent=form == "html",
     )
-    project, _ = open_quietly(o.request(params), o.caller(params))
+    project, console = open_quietly(o.request(params), o.caller(params))
+    if retires:
+        for row in retire(project, console, wanted):
+            click.echo(f"Retired {row['playbook']} on {one_line(row['host'])}.")
+        click.echo(
+            f"To take it back: pyplay runs delete {project.run_id}{' --shared' if project.settings.history_url else ''}"
+        )
+        return 0
     status = status_of(project, wanted)
     write_out(out, _text(status, "json" if as_json else form, is_coloured=out == "-"))
     if not status["complete"]:

@@ -49,7 +49,8 @@ def fleet_page(status: Document) -> str:
     fleet = {key: value for key, value in status.items() if key != "rows"} | {"time": datetime.now(UTC).isoformat()}
     fleet["not_started"] = [*not_started_lines(status)]
     data = {"fleet": fleet, "rows": rows, "runs": [dict(items) for items in runs]}
-    return _page("fleet", "pyplay status", table_lines(status, lambda text, _: text), data)
+    title = f"pyplay status of {status['inventory']}"
+    return _page("fleet", title, [title, *table_lines(status, lambda text, _: text)], data)
 
 
 def _page(name: str, title: str, plain_lines: Iterable[str], data: Document) -> str:

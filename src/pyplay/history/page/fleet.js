@@ -50,7 +50,7 @@ function update() {
 }
 
 rows.sort((a, b) => STATES.indexOf(a.states[0]) - STATES.indexOf(b.states[0]) || byName(a.host, b.host));
-byId("name").append(`pyplay status · ${moment(fleet.time)}`);
+byId("name").append(`pyplay status · ${fleet.inventory} · ${moment(fleet.time)}`);
 byId("outcome").append(fleet.has_problems ? element("span", "badge failed", "needs attention") : badge("ok"));
 byId("outdated").after(...fleet.not_started.map((line) => element("p", "", line)));
 byId("outdated").hidden = fleet.complete;

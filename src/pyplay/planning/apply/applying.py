@@ -25,7 +25,6 @@ from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step, Verdict
-from pyplay.planning.record.pending_handlers import write_pending
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
@@ -78,13 +77,12 @@ def apply_plan(
     A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
     """
     applier = Applier(plan, project.store, no_refresh=options.no_refresh)
+    progress = ApplyProgress(project, console, playbooks, applier, plan)
     with record_apply(project, plan, locks, fingerprint) as recording:
         note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
-        save = partial(write_pending, recording.ledger, recording.stack) if recording else None
         ledger_view = recording.recorder.ledger_view if recording else None
         mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)
-        # `progress` keeps track of the pending handlers, starting with those that earlier applies still owe.
-        progress = ApplyProgress(project, console, playbooks, applier, earlier=plan.owed, save=save)
+        progress.begin(recording)
         if recording is not None:  # the apply has a ledger
             # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
             # handlers, so those must be saved before it is closed.
@@ -128,8 +126,11 @@ def apply_plan(
         progress.end_includes(finished=() if code else plan.hosts)
         is_partial_run = code or restricting_option(project)  # it has failed, or has an option such as `--tags`
         progress.write(finished=() if is_partial_run else plan.hosts)
+        are_removals_due = code == 0
         if recording is not None:
             code = _run_removals(project, console, playbooks, recording, applier, code=code)
+        if are_removals_due and code != INTERRUPTED:
+            progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
 

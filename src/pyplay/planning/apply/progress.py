@@ -9,17 +9,19 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.planning.record.pending_handlers import NOTIFY, PendingNotifications, handler_labels
-from pyplay.resume.pending_files import PendingFiles
+from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
 from pyplay.resume.pending_handlers import handler_key
 from pyplay.resume.unfinished import unfinished_hosts
+from pyplay.run.stack_names import playbook_name
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
+    from collections.abc import Generator, Iterable, Sequence
 
     from pyplay.engine.batch import Batch
     from pyplay.engine.context import Observer, RunContext
     from pyplay.engine.run import LoadedPlaybook
+    from pyplay.planning.model.steps import Plan
+    from pyplay.planning.record.recorded_runs import Recording
     from pyplay.playbook.model import Play, Task
     from pyplay.resume.pending_handlers import ByHost
     from pyplay.run.console import Console
@@ -29,8 +31,7 @@ if TYPE_CHECKING:
 class ApplyProgress(PendingNotifications):
     """Keeps the pending handlers of an apply, and tells the history of them and of its hosts.
 
-    `save` writes them to the ledger. Without a ledger, they are kept where plain runs keep theirs. A handler that
-    has run is cleared in both places. `earlier` holds the handlers that earlier applies have left pending.
+    Make it before the apply can be refused, so that a refusal counts for its hosts.
     """
 
     def __init__(
@@ -39,33 +40,42 @@ class ApplyProgress(PendingNotifications):
         console: Console,
         playbooks: Sequence[LoadedPlaybook],
         observer: Observer,
-        *,
-        earlier: ByHost,
-        save: Callable[[ByHost], None] | None,
+        plan: Plan,
     ) -> None:
-        super().__init__(observer, earlier, self._store, on_run=self._has_run, warn=console.warn)
-        self.playbooks, self._save_in_ledger = playbooks, save
+        super().__init__(observer, plan.owed, self._store, on_run=self._has_run, warn=console.warn)
+        self.playbooks, self._project, self._console, self._plan = playbooks, project, console, plan
         # `unfinished_hosts` reads how far the run has got from `playbooks` and these three.
         self.plays: list[tuple[Play, Sequence[str]]] = []
         self.batch: Batch | None = None
         self.batched: set[str] = set()  # the hosts of the current play that have been in a batch
         self._history = console.history() if console.history else None
-        self._files = {name: PendingFiles(name, project.inventory, history=self._history) for name, _ in playbooks}
-        self._playbook, _ = playbooks[0]  # the name of the playbook that is running
-        # By host, the handlers that were last saved. Only the changes to them are logged.
-        self._stored = {host: set(handlers) for host, handlers in earlier.items()}
+        if self._history is not None:
+            self._history.intend()
+            self._history.attempts.held.update(_hosts_with_removals(plan))
+
+    def begin(self, recording: Recording | None) -> None:
+        """Take over the pending handlers. Without a ledger, they are kept where plain runs keep theirs."""
+        ledger, stack = (recording.ledger, recording.stack) if recording else (None, "")
+        self._stored = stored_handlers(self._project, self._console, ledger, stack)
+        self._stored.adopt(self._plan.owed)
+
+    def removals_ended(self) -> None:
+        """Record that the hosts with removals are through, unless one of those has failed."""
+        if self._history is not None:
+            self._history.attempts.release()
 
     @contextmanager
     def tracking(self, context: RunContext) -> Generator[RunContext]:
         """After the engine's run, record the hosts that it has left unfinished."""
         yield context
-        if self._history is not None and context.failed_hosts.exit_code:
+        if self._history is not None:
             self._history.concluded(unfinished_hosts(self, context))
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play and its playbook."""
         self.write()
-        self._playbook = next(name for name, plays in self.playbooks if _contains(plays, play))
+        path = next(name for name, plays in self.playbooks if _contains(plays, play))
+        self._stored.playbook = playbook_name(self._project, path)
         self.plays.append((play, hosts))
         self.batch, self.batched = None, set()
         super().play_began(play, hosts)
@@ -76,36 +86,26 @@ class ApplyProgress(PendingNotifications):
         self.batch = self._batch
         self.batched.update(self._batch.hosts)
         if self._history is not None:
-            self._history.hosts_began(self._playbook, self._batch.hosts)
+            self._history.hosts_began(self._batch.play.id, self._batch.hosts)
 
     def add(self, host: str, handlers: Iterable[Task], address: str) -> None:
         """Record that `handlers` are pending, and learn their names."""
         labels = {handler_key(handler): str(handler.label) for handler in handlers}
-        self._files[self._playbook].labels.update(labels)
+        self._stored.labels.update(labels)
         self.add_keys(host, labels, address)
 
     def _store(self, pending: ByHost) -> None:
-        """Save the pending handlers, and log each one that was added or cleared."""
-        files = self._files[self._playbook]
-        if self._save_in_ledger is None:
-            # Each playbook has files of its own, which get only the handlers that it has notified.
-            of_playbook: ByHost = {}
-            for host, handlers in pending.items():
-                of_playbook[host] = {key: handlers[key] for key in handlers if key in files.labels}
-            files.save(of_playbook)
-            return
-        self._save_in_ledger(pending)
         if pending and self.batch is not None:
-            files.labels.update(handler_labels(self.batch))
-        for host, handlers in pending.items():
-            added_or_cleared = self._stored.get(host, set[str]()).symmetric_difference(handlers)
-            for key in added_or_cleared:
-                if not key.startswith(NOTIFY):  # such a key is only a notified name, whose handlers are not known yet
-                    files.log(host, key, is_pending=key in handlers)
-            self._stored[host] = set(handlers)
+            self._stored.labels.update(handler_labels(self.batch))
+        self._stored.save(pending)
 
     def _has_run(self, host: str, handler: Task) -> None:
-        self._files[self._playbook].has_run(host, handler_key(handler))
+        self._stored.has_run(host, handler_key(handler))
+
+
+def _hosts_with_removals(plan: Plan) -> set[str]:
+    pruned = {removal.claim.host for removal in plan.orphans.removals if plan.orphans.prunes and removal.changes}
+    return pruned | {host for host, _, each in plan.replacements if each.removals and not each.removes_first}
 
 
 def _contains(plays: Iterable[Play], play: Play) -> bool:

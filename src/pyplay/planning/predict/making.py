@@ -33,7 +33,7 @@ from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
-from pyplay.planning.record.pending_handlers import PendingNotifications, read_pending, with_those_of_runs
+from pyplay.planning.record.pending_handlers import PendingNotifications, all_pending
 from pyplay.planning.record.protection import check_tasks, refuse
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.pruning import check_options, with_removals
@@ -65,7 +65,7 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
     if uses_ledger(project) or asks_for_ledger:
         return _plan_with_ledger(project, console, playbooks)
-    owed = with_those_of_runs(project, {})  # the handlers that earlier runs have notified, but not run
+    owed = all_pending(project)  # the handlers that earlier runs have notified, but not run
     plan = replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
     return with_secret_diffs_marked(plan, project.secret_files, None)
 
@@ -135,7 +135,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
             note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
             console.write_note(one_line(note) + "\n")
 
-        owed = with_those_of_runs(project, read_pending(ledger, stack))
+        owed = all_pending(project, ledger, stack)
         trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
         has_entries = bool(ledger.scopes(stack))
         plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if has_entries else None)

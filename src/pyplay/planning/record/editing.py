@@ -22,6 +22,7 @@ from pyplay.ledger.moves import move_of
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.planning.record.opening import locks_of, record_key
+from pyplay.planning.record.pending_handlers import move_pending
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -117,6 +118,7 @@ def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
         if not moved.make_moves():
             hint = "run `pyplay ledger show '*'` to see the names"
             raise LedgerError.of("no-entry", f"'{old}' is not in the ledger", help=hint)
+        move_pending(ledger, [move_of(old, new)])
 
 
 def check_exists(ledger: Ledger) -> None:

@@ -7,6 +7,8 @@ notifies nothing, so nginx would keep its old configuration. With this record, i
 
 from __future__ import annotations
 
+from collections import defaultdict
+from contextlib import nullcontext
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
@@ -14,27 +16,32 @@ from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import steps_of
 from pyplay.playbook.addresses import stable_address
 from pyplay.playbook.walk import tasks_of
-from pyplay.resume.pending_files import PendingFiles
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
+from pyplay.resume.pending_store import NOTIFY, StoredHandlers
+from pyplay.run.stack_names import declared_moves, playbooks_of_command
 from pyplay.startup.dataclass import replace
+from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Sequence
+    from contextlib import AbstractContextManager
 
     from pyplay.contract.messages import TaskResult
     from pyplay.engine.batch import Batch
     from pyplay.engine.iterator import PlayIterator
+    from pyplay.ledger.model import Document
+    from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playbook.model import Task
+    from pyplay.run.console import Console
     from pyplay.run.project import Project
 
 PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
 
-It maps the digest of each handler's name to the digest of the notifying task's address. Where the handlers were not
-known, as after a crash, the key is `notify:` and the name that the task notifies.
+It maps each handler's key, a newline and the host's `HostIdentities.mark` to the digest of the notifying task's
+address. Before schema 5, there was no mark.
 """
-NOTIFY = "notify:"
 
 
 class PendingNotifications(PendingHandlers):
@@ -80,38 +87,125 @@ def notifications(names: Iterable[str], address: str) -> dict[str, str]:
     return {NOTIFY + name: notifier for name in names}
 
 
-def add_pending(ledger: Ledger, stack: str, added: Mapping[str, Mapping[str, str]]) -> None:
-    """Add to the pending handlers of `stack`. Raises LedgerError."""
-    earlier = read_pending(ledger, stack) if added else {}
-    write_pending(ledger, stack, {host: {**added[host], **earlier.get(host, {})} for host in added})
+class LedgerHandlers:
+    """The `PendingStore` in the ledger and stack that `opening` yields. Its methods raise LedgerError."""
+
+    def __init__(self, project: Project, opening: Callable[[], AbstractContextManager[tuple[Ledger, str]]]) -> None:
+        self._project, self._opening = project, opening
+        self._unsaved: defaultdict[str, dict[str, str | None]] = defaultdict(dict)
+
+    @cached_property
+    def _bodies(self) -> dict[str, dict[str, str]]:
+        return self._read()
+
+    @cached_property
+    def _moves(self) -> list[Move]:
+        return [*declared_moves(self._project)]
+
+    def _read(self) -> dict[str, dict[str, str]]:
+        with self._opening() as (ledger, stack):
+            return self._read_from(ledger, stack)
+
+    def _read_from(self, ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
+        prefix = name_digest(stack)
+        bodies = _moved(ledger.documents(PENDING, "" if self._moves else prefix), self._moves)
+        return {name.removeprefix(prefix): body for name, body in bodies.items() if name.startswith(prefix)}
+
+    def hosts(self) -> list[str]:
+        """Return the hosts that may have pending handlers."""
+        return [*self._bodies]
+
+    def _keys(self, host: str) -> dict[str, str]:
+        """Return the handlers' keys by their entries in the document of `host`, without those of its namesakes."""
+        entries = {entry: entry.partition("\n") for entry in self._bodies.get(host, ())}
+        return {
+            entry: key for entry, (key, _, mark) in entries.items() if self._project.identities.has_mark(host, mark)
+        }
+
+    def of(self, host: str) -> dict[str, str]:
+        """Return the handlers that are pending on `host`."""
+        return {key: self._bodies[host][entry] for entry, key in self._keys(host).items()}
+
+    def put(self, host: str, key: str, notifier: str | None) -> None:
+        """Make a handler pending, or with None clear it."""
+        changes: dict[str, str | None] = {entry: None for entry, known in self._keys(host).items() if known == key}
+        changes[f"{key}\n{self._project.identities.mark(host)}"] = notifier
+        self._unsaved[str.__str__(host)] |= changes
+        self._bodies[host] = _changed(self._bodies.get(host), changes)
+
+    def save(self) -> None:
+        """Write the changes."""
+        if self._unsaved:
+            self._write()
+
+    def _write(self) -> None:
+        with self._opening() as (ledger, stack):
+
+            def transaction() -> Transaction:
+                documents = {host: ledger.document(PENDING, name_digest(stack) + host) for host in self._unsaved}
+                return _writing(
+                    [replace(old, body=_changed(old.body, self._unsaved[host])) for host, old in documents.items()]
+                )
+
+            move_pending(ledger, self._moves)
+            update(ledger, transaction)
+        self._unsaved.clear()
 
 
-def read_pending(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
-    """Return the pending handlers of `stack`, by host."""
-    prefix = name_digest(stack)
-    return {document.name.removeprefix(prefix): document.body for document in ledger.documents(PENDING, prefix)}
+def in_ledger(project: Project, ledger: Ledger, stack: str) -> LedgerHandlers:
+    """Return the pending handlers of `stack` in an open ledger."""
+    return LedgerHandlers(project, lambda: nullcontext((ledger, stack)))
 
 
-def with_those_of_runs(project: Project, pending: Mapping[str, dict[str, str]]) -> dict[str, dict[str, str]]:
-    """Return the `pending` handlers by host, and those that the user's plain runs of the playbooks have left."""
-    merged = dict(pending)
-    for path in project.request.playbooks:
-        files = PendingFiles(path, project.inventory)
-        for host in map(str, (*project.inventory.hosts, "localhost")):
-            if handlers := files.earlier(host):
-                merged[host] = handlers | merged.get(host, {})
-    return merged
+def stored_handlers(project: Project, console: Console | None, ledger: Ledger | None, stack: str) -> StoredHandlers:
+    """Return the pending handlers of `stack`, for a command that keeps them in the ledger if it has one."""
+    history = console.history() if console and console.history else None
+    store = None if ledger is None else in_ledger(project, ledger, stack)
+    return StoredHandlers(project, playbooks_of_command(project, stack), store, history, writes_ledger=True)
 
 
-def write_pending(ledger: Ledger, stack: str, pending: Mapping[str, Mapping[str, str]]) -> None:
-    """Store `pending`, which holds the pending handlers by host. Raises LedgerError."""
+def all_pending(project: Project, ledger: Ledger | None = None, stack: str = "") -> dict[str, dict[str, str]]:
+    """Return by host what earlier commands have left pending for the project's playbooks."""
+    handlers = stored_handlers(project, None, ledger, stack)
+    added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
+    hosts = map(str, (*project.inventory.hosts, "localhost", *added))
+    return {host: stored for host in hosts if (stored := handlers.stored(host))}
+
+
+def move_pending(ledger: Ledger, moves: Sequence[Move]) -> None:
+    """Let the pending handlers follow the renames of their stacks and hosts. Raises LedgerError."""
 
     def transaction() -> Transaction:
-        prefix = name_digest(stack)
-        documents = [replace(ledger.document(PENDING, prefix + host), body=dict(pending[host])) for host in pending]
-        # A document has a version only if it is stored.
-        emptied = (document for document in documents if document.version and not document.body)
-        return Transaction(put=[document for document in documents if document.body], remove=[*emptied])
+        old = {document.name: document for document in ledger.documents(PENDING)}
+        new = _moved(old.values(), moves)
+        documents = (old.get(name) or ledger.document(PENDING, name) for name in old.keys() | new.keys())
+        return _writing(
+            [replace(each, body=new.get(each.name)) for each in documents if each.body != new.get(each.name)]
+        )
 
-    if pending:
+    if moves:
         update(ledger, transaction)
+
+
+def _moved(documents: Iterable[Document], moves: Sequence[Move]) -> dict[str, dict[str, str]]:
+    """Return the bodies of `documents` by the names that they have after `moves`."""
+    bodies: dict[str, dict[str, str]] = {}
+    length = len(name_digest(""))
+    for document in documents:
+        stack, host = document.name[:length], document.name[length:]
+        for kind, old, new in moves:
+            if kind == "stack" and stack == name_digest(old):
+                stack = name_digest(new)
+            elif kind == "host" and host == old:
+                host = new
+        bodies.setdefault(stack + host, {}).update(document.body)
+    return bodies
+
+
+def _changed(body: dict[str, str] | None, changes: dict[str, str | None]) -> dict[str, str]:
+    return {entry: notifier for entry, notifier in {**(body or {}), **changes}.items() if notifier is not None}
+
+
+def _writing(documents: Sequence[Document]) -> Transaction:
+    emptied = [document for document in documents if document.version and not document.body]  # 0 if it is not stored
+    return Transaction(put=[document for document in documents if document.body], remove=[*emptied])

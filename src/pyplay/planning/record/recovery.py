@@ -19,7 +19,7 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
 from pyplay.planning.record.direct_calls import call_hosts
-from pyplay.planning.record.pending_handlers import add_pending, notifications
+from pyplay.planning.record.pending_handlers import in_ledger, notifications
 from pyplay.planning.record.state_reader import MachineState, StateReader
 
 if TYPE_CHECKING:
@@ -58,7 +58,10 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
         for scope, run_names in runs[machine].items():
             # The handlers come first, since only the intents know of them.
             for claim in intents.notifying_claims(ledger, scope, state.observed, run_names):
-                add_pending(ledger, claim.stack, {claim.host: notifications(claim.notify, claim.address)})
+                pending = in_ledger(project, ledger, claim.stack)
+                for key, notifier in notifications(claim.notify, claim.address).items():
+                    pending.put(claim.host, key, notifier)
+                pending.save()
             intents.settle(ledger, scope, state.observed, run_names)
 
 

@@ -25,7 +25,7 @@ from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
-from pyplay.planning.record.pending_handlers import read_pending, write_pending
+from pyplay.planning.record.pending_handlers import stored_handlers
 from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
@@ -169,15 +169,9 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
 
 
 def _drop_pending_handlers(remover: Remover, stack: str, hosts: Collection[str]) -> None:
-    """Drop the pending handlers of `hosts` from the ledger, and from the status."""
-    pending = {host: keys for host, keys in read_pending(remover.ledger, stack).items() if host in hosts}
-    write_pending(remover.ledger, stack, {host: {} for host in pending})
-    if remover.console.history is None:
-        return
-    for playbook in remover.project.request.playbooks:
-        for host, keys in pending.items():
-            for key in keys:
-                remover.console.history().handler_changed(playbook, host, key, name="", is_pending=False)
+    handlers = stored_handlers(remover.project, remover.console, remover.ledger, stack)
+    handlers.adopt({host: handlers.stored(host) for host in hosts})
+    handlers.save({host: {} for host in hosts})
 
 
 def _explain_absent_resource(removal: Removal) -> Removal:

@@ -6,17 +6,20 @@ from collections import defaultdict
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from pyplay.history.attempts import REVERTED
 from pyplay.ledger.model import IDENTITY
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.remove.dispositions import describe
+from pyplay.run.stack_names import playbooks_of_command
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterable, Sequence
 
     from pyplay.ledger.model import Key
     from pyplay.run.console import Console
+    from pyplay.run.project import Project
 
 
 class HistorySteps:
@@ -26,18 +29,26 @@ class HistorySteps:
         self._console, self._machines = console, machines
 
     @contextmanager
-    def destroying(self, removals: Iterable[Removal], completed: Collection[Key]) -> Generator[None]:
-        """Record the hosts of a destroy before the block, and then those whose `removals` are not all `completed`."""
+    def reverting(
+        self, project: Project, stack: str, removals: Sequence[Removal], completed: Collection[Key]
+    ) -> Generator[None]:
+        """Record the hosts of a destroy or undo before the block, and then those whose `removals` are `completed`."""
         if self._console.history is None:
             yield
             return
         history = self._console.history()
         due = [removal for removal in removals if removal.disposition is not Disposition.KEEP]
-        history.destroy_began(sorted(set(map(self._host_of, due))))
+        hosts = self._hosts_of(removals)
+        playbooks = history.reverting(playbooks_of_command(project, stack), hosts)
         try:
             yield
         finally:
-            history.concluded({self._host_of(removal) for removal in due if removal.key not in completed})
+            unfinished = self._hosts_of(removal for removal in due if removal.key not in completed)
+            for playbook in playbooks:
+                history.attempts.move(playbook, hosts - unfinished, REVERTED)
+
+    def _hosts_of(self, removals: Iterable[Removal]) -> set[str]:
+        return {claim.host for removal in removals for claim in (removal.claim, *removal.claims)}
 
     def add_changes(self, removals: Iterable[Removal]) -> None:
         """Add `removals`, which have changed one machine. Those of the same host and task make one step."""

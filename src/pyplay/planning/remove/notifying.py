@@ -22,11 +22,9 @@ from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.pending_handlers import (
     PendingNotifications,
-    add_pending,
     handler_labels,
     notifications,
-    read_pending,
-    write_pending,
+    stored_handlers,
 )
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
 from pyplay.planning.remove.order import needs_of, users_of
@@ -35,6 +33,7 @@ from pyplay.report.names import ReporterChoice
 from pyplay.resume.pending_handlers import with_removed
 from pyplay.run.console import Console
 from pyplay.run.runs import run_playbooks
+from pyplay.run.stack_names import playbook_name
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 
@@ -146,36 +145,29 @@ class RemovalHandlers(Observer):
         recording: Recording | None = None,
         answers: Mapping[tuple[str, str], object] | None = None,
     ) -> None:
-        self._remover, self._stack, self._recording, self._answers = remover, stack, recording, answers
+        self._remover, self._recording, self._answers = remover, recording, answers
         self._history = remover.console.history() if remover.console.history else None
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
-        self._earlier: Mapping[str, Mapping[str, str]] = {}  # what was pending before
-        self._batches: list[Batch] = []
+        self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
 
     def around(self, removals: Sequence[Removal]) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError."""
         remover, planned = self._remover, _pending_for(removals)
-        self._earlier = read_pending(remover.ledger, self._stack) if planned else {}
-        add_pending(remover.ledger, self._stack, planned)  # first, so that a crash cannot lose them
+        self._stored.save(planned)  # first, so that a crash cannot lose them
         late = _read_by_handlers(removals) if self._playbook_of else set["Key"]()
         remover.carry_out([removal for removal in removals if removal.key not in late])
         changed_machines = {removal.machine for removal in remover.done}
         waiting = [removal for removal in removals if removal.key in late]
         notifying = [*remover.done, *(removal for removal in waiting if removal.machine in changed_machines)]
         due = _pending_for(notifying)
-        self._save({host: due.get(host, {}) for host in planned})  # drops those of removals that did not happen
-        pending = PendingNotifications(self, due, self._save, warn=self._warn_if_given_up)
+        self._stored.save({host: due.get(host, {}) for host in planned})  # drops those of failed removals
+        pending = PendingNotifications(self, due, self._stored.save, warn=self._warn_if_given_up)
         code = self._flush(notifying, pending) if due and self._playbook_of else 0
         if waiting_hosts := sorted(host for host in due if pending.of(host)):
             apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
             remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; {apply} runs them.")
         remover.carry_out([removal for removal in waiting if not (code and removal.claim.host in waiting_hosts)])
         return code
-
-    def _save(self, pending: Mapping[str, Mapping[str, str]]) -> None:
-        """Store `pending` in the ledger, together with what was pending before the removals."""
-        by_host = {host: {**self._earlier.get(host, {}), **pending[host]} for host in pending}
-        write_pending(self._remover.ledger, self._stack, by_host)
 
     def _warn_if_given_up(self, warning: Diagnostic) -> None:
         if warning.code == "handler-given-up":  # `result_received` reports all else
@@ -202,22 +194,13 @@ class RemovalHandlers(Observer):
             pending.end_includes(() if code else _pending_for(removals))
         finally:
             pending.write()
-            self._log_pending(pending)
         return code
 
-    def _log_pending(self, pending: PendingNotifications) -> None:
-        """Tell the history which handlers have not run, so that `pyplay status` shows them."""
-        if self._history is None:
-            return
-        for batch in self._batches:
-            playbook, labels = self._playbook_of[batch.play.id], handler_labels(batch)
-            for host in batch.hosts:
-                for key in labels.keys() & pending.of(host):
-                    self._history.handler_changed(playbook, host, key, labels[key], is_pending=True)
-
     def batch_made(self, batch: object) -> None:
-        """Remember the batch, which knows the names of its handlers."""
-        self._batches.append(cast("Batch", batch))
+        """Learn the batch's playbook, and the names of its handlers."""
+        batch = cast("Batch", batch)
+        self._stored.playbook = playbook_name(self._remover.project, self._playbook_of[batch.play.id])
+        self._stored.labels.update(handler_labels(batch))
 
     def _without_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
         """Return `context`, changed so that the plays only find the variables of their handlers, and flush those."""

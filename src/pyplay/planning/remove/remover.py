@@ -233,7 +233,7 @@ class Remover:
         run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
         self.ledger.write(Transaction(put=[run]))
         try:
-            with self._history.destroying(removals, self._completed) if operation == "destroy" else nullcontext():
+            with self._history.reverting(project, stack, removals, self._completed) if name else nullcontext():
                 yield
         except KeyboardInterrupt:
             self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")

@@ -1,0 +1,54 @@
+"""Follow each host's *attempt* at each playbook of a run, from the intention to the evidence that it is through.
+
+Every step is logged at once. So however the run ends, its log says which hosts it has left unfinished.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable
+
+INTENDED, BEGUN, FINISHED, REVERTED = "intended", "begun", "finished", "reverted"
+WITHDRAWN = "withdrawn"
+"""The run has passed the host by on purpose, or the user has declined it."""
+
+
+class Attempts:
+    """The stages of the attempts of one run. `log` is called with the playbook, host and stage of each step.
+
+    Attributes:
+        stages: By playbook and host.
+        held: The hosts that are not finished before `release`, because removals follow their plays.
+    """
+
+    def __init__(self, log: Callable[[str, str, str], None]) -> None:
+        self._log = log
+        self.stages: defaultdict[str, dict[str, str]] = defaultdict(dict)
+        self.held: set[str] = set()
+        self._waiting: set[tuple[str, str]] = set()  # the playbooks that held hosts are through
+
+    def move(self, playbook: str, hosts: Iterable[str], stage: str) -> None:
+        """Bring `hosts` to `stage`."""
+        stages = self.stages[playbook]
+        for host in hosts:
+            self._waiting.discard((playbook, host))
+            if stage == FINISHED and host in self.held:
+                self._waiting.add((playbook, host))
+            elif stages.get(host) != stage:
+                stages[host] = stage
+                self._log(playbook, host, stage)
+
+    def release(self) -> None:
+        """Record that the removals have ended."""
+        self.held.clear()
+        for playbook, host in sorted(self._waiting):
+            self.move(playbook, [host], FINISHED)
+
+    def conclude(self, unfinished: Collection[str] = ()) -> None:
+        """Record that the run has nothing left to do on any host but the `unfinished` ones."""
+        for playbook, stages in self.stages.items():
+            for old, new in (BEGUN, FINISHED), (INTENDED, WITHDRAWN):
+                self.move(playbook, [host for host in stages if stages[host] == old and host not in unfinished], new)

@@ -1,0 +1,102 @@
+"""Tell the history which hosts a run is meant for, and which of them have no play left."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.engine.render import Renderer, comma_joined, flattened
+from pyplay.history.recorder import Course
+from pyplay.inventory.patterns import select_names
+from pyplay.run.variables import LazyVariables
+from pyplay.startup.fork_safety import cached_property
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.playbook.model import Play
+    from pyplay.run.project import Project
+
+
+class Intentions(Course):
+    """The course of the loaded playbooks of `project`. It may change `only` these hosts, or with None, any."""
+
+    def __init__(self, project: Project, only: Collection[str] | None, announce: Callable[[], None]) -> None:
+        self._project, self._only, self._announce = project, only, announce
+        self._open_plays: set[int] = set()  # only the run can tell their hosts, such as those of `add_host`
+        self._selected: dict[int, tuple[int, frozenset[str]]] = {}  # by play, with the version of the inventory
+
+    @property
+    def _plays(self) -> dict[str, Sequence[Play]]:
+        return dict(self._project.playbooks)
+
+    @cached_property
+    def _hosts(self) -> dict[str, set[str]]:
+        variables = LazyVariables(self._project, [play for plays in self._plays.values() for play in plays])
+        return {
+            playbook: {host for play in plays for host in self._first_selection(play, Renderer(variables, play))}
+            for playbook, plays in self._plays.items()
+        }
+
+    def intended_hosts(self) -> dict[str, set[str]]:
+        """Return by playbook the hosts that its plays select before the first task."""
+        if self._only is None:
+            return self._hosts
+        return (
+            {playbook: hosts.intersection(self._only) for playbook, hosts in self._hosts.items()} if self._only else {}
+        )
+
+    def playbook_of(self, play: int) -> str | None:
+        """Return the playbook of the play with this id."""
+        return next((name for name, plays in self._project.playbooks for each in plays if each.id == play), None)
+
+    def announce(self) -> None:
+        """Let the team know of the run."""
+        self._announce()
+
+    def _first_selection(self, play: Play, renderer: Renderer) -> Sequence[str]:
+        project, unmatched = self._project, list["Diagnostic"]()
+        try:
+            pattern = comma_joined(renderer.value(play.hosts))
+            hosts = select_names(project.inventory, pattern, limit=project.options.limit, on_warning=unmatched.append)
+        except AuthorError:  # reported or resolved when the play starts
+            hosts = None
+        if hosts is None or unmatched:
+            self._open_plays.add(play.id)
+        return hosts or ()
+
+    def has_unknown_hosts(self, playbook: str, begun_plays: Collection[int]) -> bool:
+        """Whether the run has ended before it could tell all hosts of `playbook`."""
+        plays = self._plays.get(playbook)
+        return plays is None or any(play.id in self._open_plays and play.id not in begun_plays for play in plays)
+
+    def are_all_hosts(self, playbook: str, hosts: Collection[str]) -> bool:
+        """Whether the inventory alone, and no variable or task, has given `playbook` these `hosts`."""
+        is_open = any(play.id in self._open_plays or _has_template(play) for play in self._plays[playbook])
+        return not is_open and self._hosts[playbook] == set(hosts)
+
+    def without_later_play(self, playbook: str, play: int, hosts: Iterable[str]) -> set[str]:
+        """Return those of `hosts` that no play after the one with this id can select."""
+        remaining = set(hosts)
+        for later in reversed(self._plays[playbook]):
+            if later.id == play or not remaining:
+                break
+            remaining = remaining - self._may_select(later)
+        return remaining
+
+    def _may_select(self, play: Play) -> frozenset[str]:
+        inventory = self._project.inventory
+        if play.id not in self._selected or self._selected[play.id][0] != inventory.version:
+            try:
+                hosts = None if _has_template(play) else select_names(inventory, comma_joined(play.hosts))
+            except AuthorError:
+                hosts = None
+            anyone = (*inventory.hosts, "localhost")
+            self._selected[play.id] = inventory.version, frozenset(anyone if hosts is None else hosts)
+        return self._selected[play.id][1]
+
+
+def _has_template(play: Play) -> bool:
+    return any(is_template(str(pattern)) for pattern in flattened(play.hosts))

@@ -1,0 +1,65 @@
+"""Name playbooks as the status and the files of pending handlers do, also where only the ledger's stack is known."""
+
+from __future__ import annotations
+
+import os
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.history.origin import playbook_identity
+from pyplay.source.project_roots import project_name
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from pyplay.history.rows import Playbook
+    from pyplay.ledger.moves import Move
+    from pyplay.run.project import Project
+
+
+def playbook_name(project: Project, path: str) -> Playbook:
+    """Return the name of the playbook at `path`. With `--stack`, one playbook serves several deployments."""
+    identity, stack = playbook_identity(path), project.request.stack
+    return ("", stack) if stack and stack != identity[1] else identity
+
+
+def playbooks_of_stack(project: Project, stack: str) -> list[Playbook]:
+    """Return the names of the playbooks of `stack`. Raises LedgerError."""
+    from pyplay.ledger.location import root_of  # noqa: PLC0415  # only beside a ledger
+
+    root = root_of(project.settings, project.request)
+    if stack == project.settings.stack:  # all playbooks of the project share it
+        return [(project_name(root), "")]
+    paths = [str(root / part) for part in stack.split("+")]
+    if all(path.endswith((".yml", ".yaml")) or os.path.isfile(path) for path in paths):  # noqa: PTH113  # never raises
+        return [*map(playbook_identity, paths)]
+    return [("", stack)]
+
+
+def playbooks_of_command(project: Project, stack: str) -> list[Playbook]:
+    """Return the names of the playbooks that the command names, or else of those of its `stack`."""
+    return [playbook_name(project, path) for path in project.request.playbooks] or playbooks_of_stack(project, stack)
+
+
+def declared_moves(project: Project) -> Iterator[Move]:
+    """Yield the `moved` entries of the loaded plays. Only a plan reports those that are invalid."""
+    for play in project.loader.plays.values():
+        if raw := play.moved or play.vars.get("pyplay_moved"):
+            from pyplay.ledger.moves import moves_of  # noqa: PLC0415  # few playbooks have moves
+
+            with suppress(AuthorError):
+                yield from moves_of(raw, play.origin)
+
+
+def renamed_playbooks(project: Project, move: Move) -> list[tuple[Playbook, Playbook]]:
+    """Return the old and the new name of each playbook that `move` renames."""
+    if move.kind != "stack":
+        return []
+    try:
+        old, new = (playbooks_of_stack(project, stack) for stack in (move.old, move.new))
+    except AuthorError:
+        return []
+    added = [name for name in new if name not in old and name[1]]
+    gone = [name for name in old if name not in new]
+    return [(name, added[min(position, len(added) - 1)]) for position, name in enumerate(gone) if added]

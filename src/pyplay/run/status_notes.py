@@ -1,0 +1,87 @@
+"""What a command tells the status besides its hosts' results: errors, hosts that have left, renames and drift."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.history.findings import DRIFT, ERROR, MOVED, RETIRED, Finding
+from pyplay.history.identity import source_identity
+from pyplay.history.rows import MOVE_SEPARATOR
+from pyplay.inventory.patterns import names_within
+from pyplay.run.stack_names import playbooks_of_stack, renamed_playbooks
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.history.rows import Playbook
+    from pyplay.ledger.moves import Move
+    from pyplay.run.project import Project
+
+
+def of_unread_sources(project: Project, playbook: Playbook, sources: Iterable[str]) -> Iterator[Finding]:
+    """Yield that `playbook` could not start for the hosts of these inventory `sources`, whichever those are."""
+    for source in sources:
+        yield Finding(*playbook, "", str(source_identity(source, project.workspace)), ERROR, "error", 1)
+
+
+def of_unknown_plays(project: Project, playbook: Playbook, known: Collection[str]) -> Iterator[Finding]:
+    """Yield an error for the hosts that plays which never began might have selected, apart from the `known` ones."""
+    hosts = _possible_hosts(project)
+    for host in hosts:
+        if host not in known:
+            yield Finding(*playbook, host, str(project.identities.of(host)), ERROR, "error", 1)
+    if not hosts:
+        sources = project.request.inventory or project.options.inventory_sources or [""]
+        yield from of_unread_sources(project, playbook, sources)
+
+
+def of_other_hosts(project: Project, playbook: Playbook, selected: Collection[str]) -> Iterator[Finding]:
+    """Yield that the hosts which are not `selected` have left `playbook`, if they ever were in it."""
+    if selected and project.inventory.hosts.keys().isdisjoint(selected):
+        return  # it is for localhost, so any host may `pull` it
+    for host in _possible_hosts(project):
+        if host not in selected:
+            yield Finding(*playbook, host, str(project.identities.as_listed(host)), RETIRED, "left", 0)
+
+
+def _possible_hosts(project: Project) -> list[str]:
+    """Return the hosts within `--limit`, or none if they are unknown."""
+    if not (project.playbooks or all(map(os.path.isfile, project.request.playbooks))):
+        return []  # a mistyped name is worth no inventory
+    project.send_warnings_to(lambda _: None)  # the inventory's would distract from the error
+    try:
+        return [*names_within(project.inventory, project.options.limit or "all")]
+    except AuthorError:  # the inventory is broken, too
+        return []
+
+
+def of_moves(project: Project, moves: Iterable[Move]) -> Iterator[Finding]:
+    """Yield the renames of hosts and playbooks among `moves`."""
+    for position, move in enumerate(moves):
+        if move.kind == "host":
+            identity = project.identities.of(move.new) if project.playbooks else source_identity("", project.workspace)
+            yield Finding("", "", move.old, str(identity), MOVED, move.new, position)
+        for old, new in renamed_playbooks(project, move):
+            yield Finding(*old, "", "", MOVED, MOVE_SEPARATOR.join(new), position)
+
+
+def of_drift(project: Project, document: Mapping[str, Any], hosts: Sequence[str]) -> Iterator[Finding]:
+    """Yield the drift of each host and playbook. `document` is what `drift --json` prints for `hosts`."""
+    reports = document["hosts"]
+    drifted = Counter[tuple[str, str]]()
+    for machine, report in reports.items():
+        for resource in () if document["accepted"] else report["drifted"]:
+            # Hosts may have their resources on another machine, such as the controller.
+            drifted.update((stack, host) for stack in resource["stacks"] for host in {machine, *resource["for_hosts"]})
+    checked = {*reports, *(hosts if document["complete"] else ())}
+    for stack in sorted({stack for report in reports.values() for stack in report["stacks"]}):
+        playbooks = playbooks_of_stack(project, stack)
+        for host in checked.union(host for of_stack, host in drifted if of_stack == stack):
+            status = reports[host]["status"] if host in reports else "probed"
+            count, result = drifted[stack, host], "ok" if status == "probed" else status
+            if count or result in ("ok", "replaced"):  # a host that was not checked keeps the drift that is known
+                identity = str(project.identities.of(host))
+                yield from (Finding(*playbook, host, identity, DRIFT, result, count) for playbook in playbooks)

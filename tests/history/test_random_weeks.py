@@ -1,0 +1,172 @@
+"""Whatever a team does, a host is `ok` if and only if the newest attempt on it has completed.
+
+Two users have a clone each, with two inventories that both list the hosts `a` and `b`. They share a state directory,
+or in every fourth example a PostgreSQL that is sometimes down. Only the command line is used.
+"""
+
+import json
+import shutil
+from contextlib import nullcontext
+from random import Random
+
+import postgres
+import pytest
+from seeds import seeds
+
+USERS, STAGES, HOSTS = ("ann", "bob"), ("production", "staging"), ("a", "b")
+STEPS = 6
+PLAYBOOK = """
+    - hosts: localhost
+      vars: {pyplay_moved: MOVES}
+      tasks:
+        - command: test {{ ending }} != build
+    - hosts: all
+      serial: 1
+      vars:
+        fate: "{{ ending if inventory_hostname == victim else 'ok' }}"
+      tasks:
+        - import_tasks: "{{ 'missing' if ending == 'unloadable' else 'configure' }}.yml"
+        - {command: "false", when: fate == 'failed'}
+        - {command: "false", when: fate == 'ignored', ignore_errors: true}
+        - {block: [command: "false"], rescue: [debug: ], when: fate == 'rescued'}
+        - {ping: , vars: {ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}, when: fate == 'unreachable'}
+        - {command: "true", notify: Nobody, when: fate == 'error'}
+        - shell: pid=$(cat {{ top }}/pid); kill -{{ fate }} $pid; while kill -0 $pid; do sleep 0.05; done
+          when: fate in ('INT', 'TERM', 'HUP', 'KILL')
+"""
+CONFIGURE = '- copy: {dest: "{{ top }}/{{ stage }}-{{ inventory_hostname }}", content: "{{ step }}"}'
+COMPLETING = ("ok", "ignored", "rescued")
+BEFORE_ANY_HOST = ("build", "unloadable")
+AT_THE_VICTIM = ("failed", "unreachable", "error", "INT", "TERM", "HUP", "KILL")
+ADDRESSES = (
+    {"host_vars/a.yml": "ansible_host: 127.0.0.N", "host_vars/b.yml": "ansible_host: 127.0.1.N"},
+    {"hosts": "a ansible_host=127.0.0.N\nb ansible_host=127.0.1.N"},
+    {"group_vars/all.yml": "ansible_host: 127.0.0.1\nansible_port: 220N"},
+    {"group_vars/all.yml": "ansible_host: '127.0.0.{{ number }}'\nnumber: N"},
+    {},
+)
+
+
+def completes(host, ending, victim):
+    """The model. Hosts run one after the other, and the first that does not complete ends the run."""
+    return ending in COMPLETING or (ending in AT_THE_VICTIM and host < victim)
+
+
+class Team:
+    def __init__(self, pyplay, random, url):
+        self.pyplay, self.random, self.url, self.top = pyplay, random, url, pyplay.root
+        self.is_ok = {stage: dict.fromkeys(HOSTS, False) for stage in STAGES}
+        self.names, self.story, self.user = ["site0.yml"], [], USERS[0]
+        files = {
+            ".git/config": '[remote "origin"]\nurl = https://git.example.com/ops.git',
+            "ansible.cfg": "[defaults]\ngathering = explicit\ntransport = local\nvault_password_file = note-pid",
+            "note-pid": f"#!/bin/sh\necho $PPID > {self.top}/pid; echo unused-password",
+            "configure.yml": CONFIGURE,
+            "site0.yml": PLAYBOOK.replace("MOVES", "[]"),
+        }
+        inventory = {"hosts": "a\nb"} | random.choice(ADDRESSES)
+        for number, stage in enumerate(STAGES, 2):
+            files |= {f"{stage}/{name}": text.replace("N", str(number)) for name, text in inventory.items()}
+        self.write(files)
+        pyplay.environ |= {
+            "PYPLAY_KEY": "the-key-that-the-whole-team-shares",
+            "PYPLAY_LEDGER_URL": f"{self.top}/ledger",
+        }
+        pyplay.environ |= {"PYPLAY_HISTORY_URL": url} if url else {}
+
+    def write(self, files):
+        self.pyplay.root = self.top
+        self.pyplay.write({f"{user}/{name}": text for user in USERS for name, text in files.items()})
+
+    def state_of(self, user):
+        return self.top / "state" / (user if self.url else "all")
+
+    def call(self, user, *words):
+        self.pyplay.root = self.top / user
+        return self.pyplay(*words, XDG_STATE_HOME=str(self.state_of(user)))
+
+    def start(self, command, stage, hosts, ending="ok", victim=""):
+        variables = {"top": str(self.top), "stage": stage, "step": len(self.story), "ending": ending, "victim": victim}
+        words = [*command, self.names[-1], "-i", stage, "-l", ",".join(["localhost", *hosts])]
+        words += ["--workspace", stage] if {"apply", "plan", "destroy"} & {*command} else []
+        done = self.call(self.user, *words, "-e", json.dumps(variables))
+        self.story.append(f"{self.user}: {' '.join(words)}: {ending} at {victim}, exit code {done.code}")
+        return done
+
+    def attempt(self, stage, hosts):
+        command = self.random.choice([(), (), ("apply", "--auto-approve")])
+        ending = self.random.choice(self.random.choice([COMPLETING, BEFORE_ANY_HOST, AT_THE_VICTIM, AT_THE_VICTIM]))
+        # An apply meets these while it plans, where the hosts do not wait for each other.
+        victim = hosts[0] if command and ending in ("error", "unreachable") else self.random.choice(hosts)
+        done = self.start(command, stage, hosts, ending, victim)
+        assert (done.code == 0) == (ending in COMPLETING), done
+        self.is_ok[stage] |= {host: completes(host, ending, victim) for host in hosts}
+        return ending
+
+    def succeed(self, stage, hosts, command=()):
+        done = self.start(command, stage, hosts)
+        assert done.code == 0, done
+        self.is_ok[stage] |= dict.fromkeys(hosts, True)
+
+    def preview(self, stage, hosts):
+        self.start(self.random.choice([("--check",), ("plan",)]), stage, hosts, "unreachable", hosts[-1])
+
+    def revert(self, stage, hosts):
+        self.succeed(stage, hosts, ("apply", "--auto-approve"))
+        if self.random.random() < 0.5:
+            done = self.start(("destroy", "--auto-approve"), stage, hosts)
+        else:
+            done = self.call(self.user, "undo", "last", "-i", stage, "--workspace", stage, "--auto-approve")
+            self.story.append("undo")
+        assert done.code == 0, done
+        self.is_ok[stage] |= dict.fromkeys(hosts, False)
+
+    def refuse(self, stage, hosts):
+        """Apply a saved plan a second time."""
+        self.start(("plan", "-o", "saved"), stage, hosts)
+        assert [self.call(self.user, "apply", "saved").code == 0 for _ in range(2)] == [True, False]
+        self.is_ok[stage] |= dict.fromkeys(hosts, False)
+
+    def rename(self, stage, hosts):
+        for user in USERS:
+            (self.top / user / self.names[-1]).unlink()
+        self.names.append(f"site{len(self.names)}.yml")
+        moves = [{"from": f"stack:{old}", "to": f"stack:{self.names[-1]}"} for old in self.names[:-1]]
+        self.write({self.names[-1]: PLAYBOOK.replace("MOVES", json.dumps(moves))})
+        self.succeed(stage, hosts)
+
+    def attempt_in_an_outage(self, stage, hosts):
+        with postgres.stopped(self.url):
+            self.attempt(stage, hosts)
+        self.story.append("the database was down")
+
+    def attempt_in_a_job(self, stage, hosts):
+        """A job's disk is thrown away. After `kill -9`, there is no evidence for any host."""
+        if self.attempt(stage, hosts) == "KILL":
+            self.is_ok[stage] |= dict.fromkeys(hosts, False)
+        shutil.rmtree(self.state_of(self.user))
+        self.story.append("its disk is gone")
+
+    def check(self):
+        """The last user asks first, and so sends what an outage or `kill -9` has kept back."""
+        users = sorted(USERS, key=lambda user: user != self.user)
+        for user, stage in zip(users, self.random.sample(STAGES, 2), strict=True):
+            done = self.call(user, "status", "-i", stage, "--json")
+            assert done.code == 0, done
+            shown = [(row["host"], row["states"] in (["ok"], ["planned"])) for row in json.loads(done.out)["rows"]]
+            assert shown == [*self.is_ok[stage].items()], "\n".join([*self.story, f"{user} asks about {stage}"])
+
+
+@pytest.mark.parametrize("seed", seeds(range(4), fresh=40))
+def test_ok_means_that_the_newest_attempt_has_completed(pyplay, seed):
+    random = Random(seed)
+    with postgres.server() if seed % 4 == 0 else nullcontext("") as url:
+        team = Team(pyplay, random, url)
+        actions = [*[team.attempt] * 6, *[team.succeed] * 2, team.preview, team.revert, team.refuse, team.rename]
+        actions += [team.attempt_in_an_outage, team.attempt_in_a_job] * 3 if url else []
+        for stage in STAGES:
+            team.succeed(stage, HOSTS)
+        for _ in range(STEPS):
+            team.user = random.choice(USERS)
+            random.choice(actions)(random.choice(STAGES), random.choice([HOSTS, HOSTS, HOSTS[:1], HOSTS[1:]]))
+            team.check()
