@@ -40,6 +40,13 @@ def test_old_runs_are_dropped_by_age_and_size(state, runs) -> None:
     assert [path.read_text() for path in others] == ["mine", "mine"]
 
 
+def test_a_limit_trims_only_the_runs_of_its_own_project(state, runs) -> None:
+    record(state, "theirs", OK, time.time() - 20 * DAY, directory="/other", max_days=90)
+    record(state, "ours", OK, time.time() - 10 * DAY, max_days=90)
+    record(state, "new", OK, max_days=1, max_bytes=1)
+    assert ids(runs) == ["new", "theirs"]
+
+
 def test_trimming_keeps_the_newest_run_of_each_host(state, runs) -> None:
     record(state, "older", {"Ping": {"silent": "ok"}}, time.time() - 20 * DAY)
     record(state, "silent", {"Ping": {"silent": "failed"}}, time.time() - 10 * DAY)

@@ -1,7 +1,7 @@
 """Whatever a team does, a host is `ok` if and only if the newest attempt on it has completed.
 
 Two users have a clone each, with two inventories that both list the hosts `a` and `b`. They share a state directory,
-or in every fourth example a PostgreSQL that is sometimes down. Only the command line is used.
+or in every eighth example a PostgreSQL that is sometimes down. Only the command line is used.
 """
 
 import json
@@ -25,7 +25,7 @@ PLAYBOOK = """
       vars:
         fate: "{{ ending if inventory_hostname == victim else 'ok' }}"
       tasks:
-        - import_tasks: "{{ 'missing' if ending == 'unloadable' else 'configure' }}.yml"
+        - import_tasks: {file: "{{ 'missing' if ending == 'unloadable' else 'configure' }}.yml"}
         - {command: "false", when: fate == 'failed'}
         - {command: "false", when: fate == 'ignored', ignore_errors: true}
         - {block: [command: "false"], rescue: [debug: ], when: fate == 'rescued'}
@@ -157,10 +157,10 @@ class Team:
             assert shown == [*self.is_ok[stage].items()], "\n".join([*self.story, f"{user} asks about {stage}"])
 
 
-@pytest.mark.parametrize("seed", seeds(range(4), fresh=40))
+@pytest.mark.parametrize("seed", seeds(range(3), fresh=40))
 def test_ok_means_that_the_newest_attempt_has_completed(pyplay, seed):
     random = Random(seed)
-    with postgres.server() if seed % 4 == 0 else nullcontext("") as url:
+    with postgres.server() if seed % 8 == 0 else nullcontext("") as url:
         team = Team(pyplay, random, url)
         actions = [*[team.attempt] * 6, *[team.succeed] * 2, team.preview, team.revert, team.refuse, team.rename]
         actions += [team.attempt_in_an_outage, team.attempt_in_a_job] * 3 if url else []

@@ -106,7 +106,7 @@ def test_diffs_are_in_the_file_only_on_request(state, runs, tmp_path) -> None:
 
 def test_a_report_says_what_is_left_to_do(state, open_report) -> None:
     recorder = begin(state, "20260101-abc")
-    recorder.handler_changed("site.yml", "web1", "key", MARKUP, is_pending=True)
+    recorder.handler_changed(("/ops", "site.yml"), "web1", "key", MARKUP, is_pending=True)
     recorder.end("failed", 2)
     (state / "checkpoints").mkdir()
     (state / f"checkpoints/20260101-abc.{'0' * 16}.{'0' * 16}").write_text("a checkpoint")

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import socket
 import subprocess
 import zlib
 
 import postgres
 import pytest
+from command_line import PYPLAY
 from recorded_runs import record
 from stopping_site import RUN, Site, gate, play, say
 
@@ -75,16 +77,45 @@ def test_two_users_and_a_pull_host_see_the_same(pyplay, url, sql) -> None:
     assert "not shared" not in pyplay(*pull, **host).err
 
     first, second = (json.loads(pyplay(*status, **user).out) for user in (bob, ann))
-    assert first == second
+    messages = [document["rows"][0]["cause"].pop("message") for document in (first, second)]
+    assert (first, [*map(bool, messages)]) == (second, [False, True])  # only Ann has the key to her run's output
     expected = {"a": ["failed", "pending"], "b": ["ok"], "c": ["ok"], node: ["ok"]}
     assert {row["host"]: row["states"] for row in first["rows"]} == expected
     logs = [zlib.decompress(log) for (log,) in sql("SELECT log FROM pyplay_history")]
-    assert [b"a-variable" in log or b'"progress"' in log for log in logs] == [False] * 4
+    assert [b"a-variable" in log or b'"progress"' in log for log in logs] == [
+        False
+    ] * 6  # two could announce themselves
 
     site.mend()
     pyplay(*RUN, "-l", "a", "-e", "given=3", **bob)
     site.log()
     assert "a: was changed by the later run" in site.refusal(**ann)
+
+
+def test_a_role_that_may_only_insert_catches_up(tmp_path, settings, url, sql) -> None:
+    seen(tmp_path / "ann", settings)
+    sql("CREATE ROLE job LOGIN; GRANT INSERT ON pyplay_history TO job")
+    record(tmp_path / "job", "late", OK, destination=destination_of(settings))
+    assert not synchronize(str(tmp_path / "job"), settings.changed(ledger_url=url.replace("test@", "job@")), print)
+    assert seen(tmp_path / "ann", settings) == ["late"]
+
+
+def test_a_colleague_sees_a_run_before_it_ends(pyplay, url, sql) -> None:
+    ask = f"XDG_STATE_HOME={pyplay.root}/bob {shlex.join(PYPLAY)} status -i localhost, -o {pyplay.root}/seen"
+    pyplay.environ["PYPLAY_HISTORY_URL"] = url
+    assert pyplay.play(json.dumps([{"shell": ask}])).code == 0
+    assert "1 host: 1 unfinished." in (pyplay.root / "seen").read_text()
+    assert "1 host: 1 ok." in pyplay("status", "-i", "localhost,", XDG_STATE_HOME=f"{pyplay.root}/bob").out
+
+
+def test_a_reader_gives_up_on_a_locked_table(tmp_path, settings, url, monkeypatch) -> None:
+    seen(tmp_path, settings)
+    monkeypatch.setattr("pyplay.history.postgres._SECONDS", 2)  # no setting shortens the wait
+    warnings = []
+    with psycopg.connect(url) as other:
+        other.execute("LOCK TABLE pyplay_history")
+        assert not synchronize(str(tmp_path), settings, warnings.append)
+    assert "has not answered" in warnings[0].message
 
 
 def test_a_server_that_hangs_does_not_hold_the_run(pyplay) -> None:

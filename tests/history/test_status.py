@@ -110,7 +110,7 @@ def test_a_hosts_name_stays_text(state, status, pyplay) -> None:
 def test_each_host_has_its_own_result(pyplay, rows, runs) -> None:
     site, job = Site(pyplay), {"CI_JOB_URL": "https://ci.example/7", "GITLAB_USER_LOGIN": "ada"}
     site.stop(play(say("one", notify="restart"), gate(), serial=1), broken="b", **job)
-    assert states(rows()) == {"a": "ok", "b": "failed pending", "c": "never"}
+    assert states(rows()) == {"a": "ok", "b": "failed pending", "c": "error never"}
     first, second, _ = rows()
     assert (first["last_run"]["job_url"], first["last_run"]["user"]) == tuple(job.values())
     assert second["pending_handlers"] == ["restart"]
@@ -249,3 +249,69 @@ def test_a_handler_that_a_colleague_has_run_does_not_turn_pending_again(pyplay, 
     own_files.replace(state / "pending-handlers")
     pyplay(*RUN, "--tags", "none")
     assert states(rows())["b"] == "ok"
+
+
+def test_a_row_names_the_task_and_the_first_line_without_secrets(pyplay, status) -> None:
+    Site(pyplay).write(
+        play({"name": "Build", "fail": {"msg": "no {{ ansible_password }}\nmore"}}, hosts="a"),
+        play(say("x"), hosts="b"),
+    )
+    pyplay.write({"password": "hunter-2-secret"})
+    pyplay(*RUN, "--vault-password-file", "password", "-e", "ansible_password=hunter-2-secret")
+    _, a, b, *_ = status("-i", "hosts").out.splitlines()
+    assert ("at 'Build': no " in a, "at 'Build' on a: no " in b, "more" in a) == (True, True, False)
+    page = status("-i", "hosts", "--format", "html").out
+    assert ("at 'Build': no " in page, "hunter" in page + a) == (True, False)
+
+
+@pytest.mark.usefixtures("has_run")
+@pytest.mark.parametrize(
+    ("plays", "words", "expected"),
+    [
+        pytest.param([play(hosts="a")], ("-l", "a,b"), "ok retired ok", id="b has left"),
+        pytest.param([play(hosts="{{ target }}")], ("-e", "target=a"), "ok ok ok", id="a variable selects"),
+        pytest.param([play({"meta": "end_play"}, serial=1)], (), "ok ok ok", id="passed by"),
+        pytest.param([play({"fail": {}}, hosts="localhost"), play(hosts="a")], (), "error ok ok", id="not reached"),
+        pytest.param([play({"fail": {}}, hosts="a"), play(hosts="added")], (), "failed error error", id="not known"),
+    ],
+)
+def test_hosts_that_a_run_does_not_reach(pyplay, rows, plays, words, expected) -> None:
+    Site(pyplay).write(*plays)
+    pyplay(*RUN, *words)
+    assert " ".join(states(rows()).values()) == expected
+
+
+def test_a_row_is_retired_until_it_runs_again(pyplay, state, rows, runs) -> None:
+    record(state, "0", {"Task": {"a": "failed", "b": "failed"}}, time.time() - 9)
+    assert [pyplay("status", "-i", "a,b", "--retire", *words).code for words in ([], ["other.yml"])] == [2, 1]
+    done = pyplay("status", "-i", "a,b", "-l", "a", "--retire")
+    assert states(rows("-i", "a,b")) == {"a": "retired", "b": "failed"}
+    runs("delete", done.out.split()[-1])
+    assert states(rows("-i", "a,")) == {"a": "failed"}
+    pyplay("status", "-i", "a,b", "site.yml", "--retire")
+    record(state, "1", {"Task": {"a": "ok"}})
+    assert states(rows("-i", "a,b")) == {"a": "ok", "b": "retired"}
+
+
+@pytest.mark.long
+def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
+    site = Site(pyplay)
+    for name in "one", "two":
+        task = {"copy": {"dest": "{{ playbook_dir }}/" + name, "content": "right"}, "notify": "restart"}
+        site.write(play(task, hosts="a"), name=f"{name}.yml")
+        pyplay("apply", "--auto-approve", "-i", "hosts", f"{name}.yml")
+    pyplay.write({"one": "wrong"})
+    pyplay("drift", "-i", "hosts")
+    pyplay("plan", "-i", "hosts", "one.yml", "two.yml")
+    assert [row["states"] for row in rows()[:2]] == [["drift", "planned"], ["ok"]]
+    pyplay("undo", "last", "-i", "hosts", "--auto-approve")
+    assert (rows()[1]["states"], rows()[1]["pending_handlers"]) == (["pending", "reverted"], ["restart"])
+    pyplay("-i", "hosts", "two.yml")
+    assert rows()[1]["states"] == ["ok"]
+
+
+def test_a_file_is_found_in_a_copied_tree(pyplay, runs) -> None:
+    pyplay.write({"tree/one": "", "tree/sub/two": ""})
+    pyplay.play("- copy: {src: tree/, dest: '{{ playbook_dir }}/out'}")
+    paths = pyplay.root / "out/sub/two", pyplay.root / "outside"
+    assert [len(runs("changes", "--host", "localhost", "--path", path, "--json")) for path in paths] == [1, 0]

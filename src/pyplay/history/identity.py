@@ -155,13 +155,17 @@ class HostIdentities:
     def _root(self) -> Path:
         return project_root(Path(self._in_checkout(self._playbook_vars.basedir)))
 
-    def mark(self, host: str) -> str:
-        """Return the identity in the form for a ledger, which moves with its project and follows a new address."""
-        file = self._file_of(host)
-        return f"{self.of(host).route}:{file and os.path.relpath(file, self._root)}"
+    def mark(self, host: str, *, for_ledger: bool = False) -> str:
+        """Return the identity as pending handlers store it: with the inventory's path in the project.
+
+        A ledger has its workspace already, and follows a host to a new address.
+        """
+        identity, file = self.of(host), self._file_of(host)
+        kept = HostIdentity(route=identity.route) if for_ledger else identity._replace(inventory="")
+        return f"{kept} {file and os.path.relpath(file, self._root)}"
 
     def has_mark(self, host: str, mark: str) -> bool:
         """Whether `host` is the one that had this `mark`. An inventory that is gone may have been renamed."""
-        route, _, file = mark.partition(":")
+        kept, _, file = mark.partition(" ")
         source = str(self._root / file) if file and os.path.lexists(self._root / file) else ""
-        return self.of(host).matches(self._of_source(source, "")._replace(route=route))
+        return self.of(host).matches(HostIdentity.parse(kept)._replace(inventory=self._of_source(source, "").inventory))

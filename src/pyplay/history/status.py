@@ -9,7 +9,19 @@ from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.history.causes import Causes
-from pyplay.history.findings import CHECK, DRIFT, ERROR, FAILURE, HANDLER, IDLE, RUN, START, SUCCESS, UPDATE
+from pyplay.history.findings import (
+    CHECK,
+    DRIFT,
+    ERROR,
+    FAILURE,
+    HANDLER,
+    IDLE,
+    NOT_REACHED,
+    RUN,
+    START,
+    SUCCESS,
+    UPDATE,
+)
 from pyplay.history.origin import playbook_identity
 from pyplay.history.rows import Rows
 from pyplay.report.shown import one_line
@@ -150,6 +162,8 @@ def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, f
 def _open_error(aspects: Aspects) -> sqlite3.Row | None:
     """Return the error that has kept a run from the host, unless one has reached it since."""
     reached = aspects[RUN]["began"] if RUN in aspects else 0
+    if ERROR in aspects and aspects[ERROR]["result"] == NOT_REACHED and aspects[ERROR]["began"] == reached:
+        return aspects[ERROR]  # under `--stack`, the playbooks of one run share a row
     errors = aspects.get(ERROR), aspects.get(UPDATE)
     return next((error for error in errors if error and error["number"] and error["began"] > reached), None)
 

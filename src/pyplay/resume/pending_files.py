@@ -16,7 +16,6 @@ import os
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.history.identity import HostIdentity
 from pyplay.history.origin import playbook_identity
 from pyplay.resume.pending_handlers import name_digest
 from pyplay.run.stack_names import declared_moves, playbook_name, renamed_playbooks
@@ -59,7 +58,7 @@ class PendingFiles:
     def _read(self, host: str, name: str) -> None:
         with suppress(OSError, ValueError, KeyError, TypeError), open(f"{self._directory}/{name}", "rb") as file:
             stored, key = dict(json.load(file)), name.rpartition("-")[2]
-            if self._project.identities.of(host).matches(HostIdentity.parse(str(stored.get("identity", "")))):
+            if self._project.identities.has_mark(host, str(stored.get("identity", ""))):
                 self._labels[key], self._pending[host][key] = str(stored["handler"]), str(stored["notifier"])
                 self._names.setdefault((host, key), set()).add(name)
 
@@ -98,7 +97,7 @@ class PendingFiles:
                 with suppress(OSError):
                     os.unlink(f"{self._directory}/{name}")
             return
-        self.of(host)[key], identity = notifier, str(self._project.identities.of(host))
+        self.of(host)[key], identity = notifier, self._project.identities.mark(host)
         name = "-".join((_digest_of(self._playbook), name_digest(host), name_digest(identity), key))
         self._names.setdefault((host, key), set()).add(name)
         handler = self._labels.get(key, key)

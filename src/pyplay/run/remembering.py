@@ -283,13 +283,15 @@ class _WatchedRun:
         from pyplay.run.stack_names import declared_moves  # noqa: PLC0415
 
         project, recorder, head = self._project, self.recorder, self.recorder.head
-        is_saved_destroy = self._words and not project.playbooks and (recorder.attempts.stages or not error)
+        is_saved_destroy = not project.playbooks and (recorder.attempts.stages or not error)
         if recorder.is_withdrawn or is_saved_destroy:
             return
         if project.playbooks and not head.is_plan:
             yield from status_notes.of_moves(project, declared_moves(project))
+        unread, have_own_rows = self._unread_sources(), len(set(head.identities)) == len(head.playbooks)
+        tells_all_hosts = outcome == "ok" and have_own_rows and not (unread or project.caller.is_pull)
         for path, playbook in zip(head.playbooks, head.identities, strict=True):
-            hosts, unread = recorder.attempts.stages[path], self._unread_sources()
+            hosts = recorder.attempts.stages[path]
             yield from status_notes.of_unread_sources(project, playbook, unread)
             if not project.playbooks and head.own_name:
                 yield Finding(*playbook, head.own_name, "", ERROR, NOT_REACHED, 1)
@@ -297,7 +299,7 @@ class _WatchedRun:
                 yield from status_notes.of_unread_sources(project, playbook, project.options.inventory_sources or [""])
             elif self._intentions.has_unknown_hosts(path, recorder.begun_plays) and self._only is None:
                 yield from status_notes.of_unknown_plays(project, playbook, hosts)
-            elif outcome == "ok" and not (unread or head.own_name) and self._intentions.are_all_hosts(path, hosts):
+            elif tells_all_hosts and self._intentions.are_all_hosts(path, hosts):
                 yield from status_notes.of_other_hosts(project, playbook, hosts)
 
     def _share_start(self) -> None:

@@ -129,7 +129,7 @@ class LedgerHandlers:
     def put(self, host: str, key: str, notifier: str | None) -> None:
         """Make a handler pending, or with None clear it."""
         changes: dict[str, str | None] = {entry: None for entry, known in self._keys(host).items() if known == key}
-        changes[f"{key}\n{self._project.identities.mark(host)}"] = notifier
+        changes[f"{key}\n{self._project.identities.mark(host, for_ledger=True)}"] = notifier
         self._unsaved[str.__str__(host)] |= changes
         self._bodies[host] = _changed(self._bodies.get(host), changes)
 
