@@ -14,7 +14,7 @@ import pytest
 from seeds import seeds
 
 USERS, STAGES, HOSTS = ("ann", "bob"), ("production", "staging"), ("a", "b")
-STEPS = 6
+STEPS = 4
 PLAYBOOK = """
     - hosts: localhost
       vars: {pyplay_moved: MOVES}

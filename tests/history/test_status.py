@@ -302,7 +302,7 @@ def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
         pyplay("apply", "--auto-approve", "-i", "hosts", f"{name}.yml")
     pyplay.write({"one": "wrong"})
     pyplay("drift", "-i", "hosts")
-    pyplay("plan", "-i", "hosts", "one.yml", "two.yml")
+    pyplay("plan", "-i", "hosts", "two.yml", "one.yml")
     assert [row["states"] for row in rows()[:2]] == [["drift", "planned"], ["ok"]]
     pyplay("undo", "last", "-i", "hosts", "--auto-approve")
     assert (rows()[1]["states"], rows()[1]["pending_handlers"]) == (["pending", "reverted"], ["restart"])
