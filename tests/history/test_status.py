@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import json
+import os
+import pty
+import sqlite3
+import subprocess
 import time
+from contextlib import closing
 
 import pytest
-from command_line import Done
+from command_line import PYPLAY, Done
 from prometheus_client.parser import text_string_to_metric_families
 from recorded_runs import record
 from stopping_site import RUN, Site, gate, play, say
@@ -15,6 +20,7 @@ from pyplay import api
 from pyplay.cli.edge import run_command
 from pyplay.history.origin import playbook_identity
 from pyplay.history.queries import later_changes
+from pyplay.history.schema import MIGRATIONS
 
 DAY = 86400
 TAGS, CHECK = {"is_whole": False}, {"check_mode": True}
@@ -315,3 +321,33 @@ def test_a_file_is_found_in_a_copied_tree(pyplay, runs) -> None:
     pyplay.play("- copy: {src: tree/, dest: '{{ playbook_dir }}/out'}")
     paths = pyplay.root / "out/sub/two", pyplay.root / "outside"
     assert [len(runs("changes", "--host", "localhost", "--path", path, "--json")) for path in paths] == [1, 0]
+
+
+def test_the_status_of_schema_3_outlasts_its_migration(state, rows) -> None:
+    state.mkdir(parents=True)
+    with closing(sqlite3.connect(state / "history.db")) as database:
+        database.executescript(";".join(statement for step in MIGRATIONS[:3] for statement in step))
+        database.executescript("""
+            PRAGMA user_version = 3;
+            INSERT INTO playbooks VALUES (1, '/ops', 'site.yml'), (2, '', '');
+            INSERT INTO latest VALUES (1, 'a', '', 'run', 'failed', 0, 'run', 1, '', '', ''),
+                (1, 'a', '', 'error', 'error', 1, 'not loaded', 2, '', '', ''),
+                (2, 'a', '', 'error', 'ok', 0, 'updated', 3, '', '', ''),
+                (2, 'a', '', 'drift', 'ok', 1, 'drift', 4, '', '', '')""")
+    stored, before = (state / "history.db").read_bytes(), rows("-i", "a,")
+    assert (states(before), (state / "history.db").read_bytes()) == ({"a": "failed error drift"}, stored)
+    record(state, "new", {"Task": {"b": "ok"}})
+    assert rows("-i", "a,") == before
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("has_run")
+def test_a_declined_apply_is_no_attempt(pyplay, rows, runs) -> None:
+    Site(pyplay).write(play(say("one"), hosts="a"))
+    keyboard, terminal = pty.openpty()
+    with os.fdopen(keyboard, "wb", buffering=0) as keys, os.fdopen(terminal, "rb") as stdin:
+        keys.write(b"no\n")
+        subprocess.run(
+            [*PYPLAY, "apply", *RUN], cwd=pyplay.root, env=pyplay.environ, stdin=stdin, check=False, timeout=60
+        )
+    assert (runs("show", "--json")["outcome"], rows()[0]["states"]) == ("declined", ["planned"])
