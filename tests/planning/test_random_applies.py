@@ -4,12 +4,16 @@ import re
 import shutil
 
 import pytest
+from random_projects.controller_reads import reading_project
 from random_projects.file_tasks import file_project
 from random_projects.generate import project
 from seeds import seeds
 
 RECAP = re.compile(r"^\S+ +: ok=.*", re.MULTILINE)
 FAILED_TASK = re.compile(r"^TASK \[([\d.]+)\].*\nfatal:", re.MULTILINE)
+NAMED_TASK = re.compile(r"\[(task \d+\.)")
+CHANGED_TASK = re.compile(rf"^TASK {NAMED_TASK.pattern}.*\nchanged:", re.MULTILINE)
+UNDECIDED_TASK = re.compile(rf"^ +\? .*{NAMED_TASK.pattern}", re.MULTILINE)
 APPLY = ("apply", "--auto-approve")
 
 
@@ -48,3 +52,18 @@ def test_tasks_that_collide_on_a_few_paths_leave_the_files_of_a_run(pyplay, seed
         ran, output = outcome(pyplay, made)
     applied, output = outcome(pyplay, made, *APPLY)
     assert (applied, ran[0]) == (ran, 0), output
+
+
+@pytest.mark.parametrize("seed", seeds(range(8), fresh=30))
+def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, seed):
+    has_commands = seed % 3 == 0
+    made = reading_project(seed, commands=has_commands)
+    ran, _ = outcome(pyplay, made)
+    applied, output = outcome(pyplay, made, *APPLY)
+    assert (applied, ran[0]) == (ran, 0), output
+    if not has_commands:
+        plan, _, run = output.partition("PLAY [")
+        assert [task for task in CHANGED_TASK.findall(run) if task not in plan] == [], output
+        # Only of a task that the plan has listed as undecided may the details come as news.
+        news = NAMED_TASK.findall(run.partition("but not shown as a change in the plan")[2])
+        assert set(news) <= set(UNDECIDED_TASK.findall(plan)), output

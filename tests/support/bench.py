@@ -25,7 +25,6 @@ from pyplay.playbook.builtin import resolve_action
 from pyplay.playbook.model import LoopControl, Play, Task, TaskKind
 from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.search import ModuleSearch
-from pyplay.source.blocking import refuse_ahead
 from pyplay.source.reads import who_may_set
 from pyplay.source.text import Trusted
 from pyplay.source.yaml import load_text
@@ -110,8 +109,7 @@ class Bench:
             settings,
             filters=FILTERS,
             tests=TESTS,
-            lookups=GuardedLookups(LOOKUPS, refuse_ahead),
-            on_clock_read=refuse_ahead,
+            lookups=GuardedLookups(LOOKUPS),
         )
         self.builder = ModuleBuilder(ModuleSearch(settings, [self.basedir]))
         self.play = Play(id=1, path=f"{self.basedir}/site.yml", basedir=self.basedir, origin=Origin("site.yml", 1, 1))

@@ -11,6 +11,7 @@ from pyplay.actions.files import Content, read_bytes, search, with_mode
 from pyplay.actions.options import Options, boolean, text
 from pyplay.source.decoding import BOM
 from pyplay.templating.file_variables import RUN_DATE, file_variables
+from pyplay.templating.read_hook import report_clock
 from pyplay.templating.text_files import HEADER, decode_template
 
 if TYPE_CHECKING:
@@ -112,7 +113,7 @@ def render_template(call: ActionCall, path: str) -> bytes:
     encoding = text(args, "output_encoding") or "utf-8"
     src, dest = str(args["src"]), str(args["dest"])
     if RUN_DATE in content:
-        call.templar.environment.on_clock_read()
+        report_clock()
     templar = call.templar.with_vars(file_variables(path, src, dest, call.templar.scope, call.settings))
     newline = _newline(args)
     output = templar.render_text(

@@ -18,6 +18,8 @@ from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.startup.dataclass import replace
+from pyplay.templating.effects import Effects, Reads
+from pyplay.templating.read_hook import Call
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -117,7 +119,7 @@ class VarsFiles:
                 hint = "write alternatives as a list in the playbook, each with its own template"
                 raise PlaybookError.of("vars-file", "this entry of vars_files is not a file name", origin, help=hint)
             candidates = places(str(name), self._play.basedir)
-            if existing := next(filter(inputs.is_file, candidates), None):
+            if existing := self._first_file(candidates, host):
                 return existing
             if directory := next(filter(inputs.is_dir, candidates), None):
                 hint = "name a file, or read the directory with include_vars"
@@ -129,6 +131,17 @@ class VarsFiles:
             warning = Diagnostic("missing-file", message, origin, help=help_, severity=Severity.WARNING)
             self._context.reporter.warn(warning)
         return None
+
+    def _first_file(self, candidates: Sequence[str], host: str) -> str | None:
+        """Return the first of `candidates` that exists. A plan defers the play if an earlier one writes that file."""
+
+        def find() -> str | None:
+            return next(filter(inputs.is_file, candidates), None)
+
+        if host in self._paths_by_host or not self._context.options.planning:
+            return find()
+        reader = self._context.variables.templar(None, self._play, None).environment.reader
+        return reader(Call("keyword", "vars_files", Effects(Reads.SOURCES), (candidates, None)), find)
 
     def _merged_values(self, paths: tuple[str, ...]) -> Mapping[str, Any]:
         merged = self._merged.get(paths)

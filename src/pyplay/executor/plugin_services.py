@@ -127,7 +127,7 @@ class PluginServices:
     def new_environment(self, **guards: Any) -> TemplateEnvironment:
         """Return a new template environment.
 
-        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `on_clock_read`.
+        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `reader`.
         """
         # Imported late, because it would double the time of --list-tasks.
         from pyplay.plugins.api.standard import standard_environment  # noqa: PLC0415

@@ -22,7 +22,6 @@ from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import fork_on_demand
 from pyplay.source import inputs as outside
 from pyplay.source import limits
-from pyplay.source.blocking import refuse_ahead
 from pyplay.tasks.evaluate import GuardedLookups
 from pyplay.tasks.run_mode import RunMode
 from pyplay.templating.secrets import SecretTexts
@@ -151,9 +150,9 @@ def setup_of(
     mode = inputs.mode if isinstance(inputs.mode, RunMode) else inputs.mode()
 
     def guard_lookups(lookups: Lookups) -> GuardedLookups:
-        return GuardedLookups(mode.lookups(wrap_lookups(lookups)), refuse_ahead)
+        return GuardedLookups(wrap_lookups(lookups))
 
-    environment = services.new_environment(guard_lookups=guard_lookups, on_clock_read=refuse_ahead)
+    environment = services.new_environment(guard_lookups=guard_lookups, reader=mode.read)
     if isinstance(source, int):
         cache = fact_cache(settings, notices, services.plugins.cache)
         variables = VariableManager(

@@ -10,11 +10,11 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PyplayError
-from pyplay.graph.expressions import PURE_LOOKUPS
 from pyplay.graph.variables import HERE, PlayVariables, Reads, templates_in
 from pyplay.playbook.places import search_path
 from pyplay.source.shapes import is_list
 from pyplay.source.text import Trusted, may_be_evaluated
+from pyplay.templating.effects import effects_by_name
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
@@ -81,7 +81,7 @@ class Preview:
 
     def _items(self, task: Task, templar: Templar) -> list[Mapping[str, Any]]:
         """Return a `{loop_var: item}` for each loop item, or `[{}]` if there is no loop or its items are unknown."""
-        if task.loop is None or (task.loop_with is not None and task.loop_with not in PURE_LOOKUPS):
+        if task.loop is None or (task.loop_with is not None and not effects_by_name("lookup", task.loop_with).is_fixed):
             return [{}]
         items = self._try_render(task.loop, task, templar, ())
         if items is MISSING and self._symbolic and is_list(task.loop):

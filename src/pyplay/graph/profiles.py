@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.model import Origin
-from pyplay.graph.expressions import PURE_LOOKUPS
 from pyplay.graph.footprints import footprint_of
 from pyplay.graph.preview import UNKNOWN, texts_on_any_host
 from pyplay.graph.units import is_include
@@ -25,6 +24,7 @@ from pyplay.source.decoding import to_utf8
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.startup.fork_safety import cached_property
+from pyplay.templating.effects import effects_by_name
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
@@ -206,7 +206,7 @@ def _barrier_of(task: Task) -> str:
         or any(_may_set_defaults(value, task) for value in task.module_defaults)
     ):
         return "its options are not known in advance"
-    if task.loop_with is not None and task.loop_with not in PURE_LOOKUPS:
+    if task.loop_with is not None and not effects_by_name("lookup", task.loop_with).is_fixed:
         return f"it calls the lookup '{task.loop_with}'"
     if task.lifecycle and task.lifecycle.replace_triggered_by:
         return "it may be replaced"

@@ -20,7 +20,8 @@ import errno
 import io
 import os
 import sys
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextvars import ContextVar
 from stat import S_ISCHR, S_ISDIR, S_ISFIFO, S_ISREG
 from typing import TYPE_CHECKING, Any, BinaryIO, TypeVar
 
@@ -28,7 +29,7 @@ from pyplay.source import limits, read_log
 
 if TYPE_CHECKING:
     import datetime as dt
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Generator, Iterator, Mapping
     from random import Random
 
     StrPath = str | os.PathLike[str]
@@ -69,10 +70,12 @@ class InputView:
 
     def query_path(self, function: Callable[[Any], T], path: StrPath) -> T:
         """Return `function(path)`, where `function` inspects the file system, like `os.stat`. Raises OSError."""
+        note_path(path, is_listed=function is os.listdir)
         return function(path)
 
     def content(self, path: StrPath) -> bytes | str:
         """Return the content of a file, or the path to read it from. Raises OSError."""
+        note_path(path)
         return os.fspath(path)
 
     def getcwd(self) -> str:
@@ -147,6 +150,30 @@ def install(new: InputView) -> InputView:
     global _view  # see the module's docstring
     old, _view = _view, new
     return old
+
+
+_PATH_LISTENER: ContextVar[Callable[[str], object] | None] = ContextVar("path_listener", default=None)
+
+
+@contextmanager
+def watching_paths(listener: Callable[[str], object] | None) -> Generator[None]:
+    """Tell only `listener` of each absolute path that the block reads.
+
+    The path of a directory that is listed ends with a slash.
+    """
+    before = _PATH_LISTENER.get()
+    _PATH_LISTENER.set(listener)
+    try:
+        yield
+    finally:
+        _PATH_LISTENER.set(before)  # not `reset`: a coroutine that is dropped may be closed in another context
+
+
+def note_path(path: StrPath, *, is_listed: bool = False) -> None:
+    """Report a read of `path`. Views call this, and so does code that reads a file without them."""
+    if (listener := _PATH_LISTENER.get()) is not None and "\0" not in str(path):
+        absolute = str.__str__(abspath(path))
+        listener(os.path.join(absolute, "") if is_listed else absolute)
 
 
 def answer(question: Question, ask: Callable[[], T]) -> T:

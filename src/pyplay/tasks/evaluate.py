@@ -17,9 +17,10 @@ import functools
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.source.blocking import BlockingLookup, SlowRendering, must_not_block, without_blocking
-from pyplay.source.prefixes import short_name
-from pyplay.templating.marks import is_builtin_function, is_lazy
+from pyplay.source.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
+from pyplay.startup.fork_safety import cached_property
+from pyplay.templating.effects import effects_of
+from pyplay.templating.marks import is_lazy
 from pyplay.templating.watch import RenderWatch
 
 if TYPE_CHECKING:
@@ -33,27 +34,19 @@ T = TypeVar("T")
 _TICKS_PER_TURN = 2  # many quick renderings in a row let the event loop run after about 0.1 s
 _PAUSE_SECONDS = 0.001
 
-# Lookups that only compute or read one local file, and so may run on the event loop.
-QUICK_LOOKUPS = frozenset({
-    "config", "dict", "env", "file", "fileglob", "first_found", "indexed_items", "ini", "inventory_hostnames", "items",
-    "list", "nested", "random_choice", "sequence", "subelements", "together", "varnames", "vars",
-})  # fmt: skip
-
 
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
-    """Wraps each of `lookups` in a `GuardedLookup` on first use. `before_call` is called before every lookup."""
+    """Wraps each of `lookups` that may wait or have side effects in a `GuardedLookup` on first use."""
 
-    def __init__(self, lookups: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
-        self._lookups, self._before_call = lookups, before_call
-        self._guarded: dict[str, GuardedLookup] = {}
+    def __init__(self, lookups: Mapping[str, Callable[..., Any]]) -> None:
+        self._lookups = lookups
+        self._guarded: dict[str, Callable[..., Any]] = {}
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
         run = self._guarded.get(name)
         if run is None:
             lookup = self._lookups[name]
-            run = self._guarded[name] = GuardedLookup(
-                lookup, self._before_call, quick=short_name(name) in QUICK_LOOKUPS and is_builtin_function(lookup)
-            )
+            run = self._guarded[name] = GuardedLookup(lookup) if effects_of(name, lookup).acts else lookup
         return run
 
     def __iter__(self) -> Iterator[str]:
@@ -64,19 +57,18 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
 
 
 class GuardedLookup:
-    """Wraps the lookup `run`. Unless `quick` is set, using it inside `without_blocking` raises BlockingLookup."""
+    """Wraps the lookup `run`. Using it inside `without_blocking` raises BlockingLookup."""
 
-    def __init__(self, run: Callable[..., Any], before_call: Callable[[], None], *, quick: bool) -> None:
+    def __init__(self, run: Callable[..., Any]) -> None:
         functools.update_wrapper(self, run)
-        self._run, self._before_call, self._quick = run, before_call, quick
+        self._run = run
 
     def __call__(self, *args: Any, **options: Any) -> Any:
         """Run the lookup and return its results."""
-        self._before_call()
         self._require_thread()
         return self._run(*args, **options)
 
-    @property
+    @cached_property
     def pyplay_lazy(self) -> bool:
         """Whether the lookup accepts undefined values. See `marks.lazy`."""
         self._require_thread()
@@ -89,8 +81,8 @@ class GuardedLookup:
         return getattr(self._run, "definitions", None)
 
     def _require_thread(self) -> None:
-        if not self._quick and must_not_block():
-            self._before_call()  # if look-ahead refuses the lookup, no thread is needed
+        if must_not_block():
+            refuse_ahead()  # if look-ahead refuses the lookup, no thread is needed
             raise BlockingLookup
 
 

@@ -7,7 +7,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract import outcome
 from pyplay.contract.messages import IncludeCall
 from pyplay.playbook.model import TaskKind
+from pyplay.source import inputs
 from pyplay.tasks.arguments import render_apply, render_arguments
+from pyplay.templating.lookups.search import candidates
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -29,9 +31,19 @@ async def render_include(
         condition = _empty_string_condition(task.when)
         if condition is not None:
             return outcome.skipped(condition), None
+    if not inputs.view().is_live:
+        note_included_file(args, templar)
     apply = await context.evaluator.run(render_apply, task, templar) if task.apply else None
     include = IncludeCall(args=args, item_vars=dict(item_vars), vars=dict(task.vars), apply=apply)
     return {"changed": False, "failed": False}, include
+
+
+def note_included_file(args: ModuleOptions, templar: Templar) -> None:
+    """Tell a plan or an apply where the controller may find the file that an include names."""
+    name = args.get("file", args.get("_raw_params"))
+    if isinstance(name, str):
+        for path in candidates(templar.search_path, templar.basedir, "tasks", name):
+            inputs.note_path(path)
 
 
 def _has_null_file(args: ModuleOptions) -> bool:

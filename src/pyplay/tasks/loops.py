@@ -23,6 +23,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.arguments import sets_variables_from_mapping
 from pyplay.templating import field_reads
 from pyplay.templating.atoms import Placeholder
+from pyplay.templating.effects import effects_by_name
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.omit import OMIT
@@ -171,7 +172,7 @@ def _shadowing_warnings(loop_var: str, templar: Templar) -> list[str]:
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     raw_terms, name = task.loop, str(task.loop_with)
-    fields = field_reads.open_fields() if short_name(name) in field_reads.LOOKUPS else None
+    fields = field_reads.open_fields() if effects_by_name("lookup", name).passes_fields else None
     resolve = templar.resolve_defined if _skips_undefined(name) else partial(templar.resolve_listing, fields=fields)
     terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
     if fields:

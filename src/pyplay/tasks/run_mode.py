@@ -5,13 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
+from pyplay.templating.read_hook import read_plainly
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
     from pyplay.contract.messages import Round, TaskResult
     from pyplay.playbook.model import Task
     from pyplay.tasks.context import TaskContext
+    from pyplay.templating.read_hook import Call
 
 
 class RunnableTask(Protocol):
@@ -32,9 +34,9 @@ class RunMode:
     Each worker has its own copy.
     """
 
-    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
-        """Return the lookups that templates call."""
-        return lookups
+    def read(self, call: Call, compute: Callable[[], Any]) -> Any:
+        """Return the result of a lookup, filter or test. See `read_hook.Reader`."""
+        return read_plainly(call, compute)
 
     def begin(self, work: Round) -> None:
         """Called with each request from the engine, before its task runs."""

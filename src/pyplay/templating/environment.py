@@ -25,15 +25,17 @@ from pyplay.source.inputs import stat
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
-from pyplay.templating.compiler.calls import CallTable, report_clock_reads
+from pyplay.templating.compiler.calls import CallTable
 from pyplay.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
 from pyplay.templating.compiler.lexer import TemplateLexer
 from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import ScopeContext, ScopedTemplate, globals_of
+from pyplay.templating.effects import pure
 from pyplay.templating.lazy import RAW_MAP, LazyMap
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.memo import Memo, note_impure
 from pyplay.templating.omit import OMIT
+from pyplay.templating.read_hook import Reader, read_plainly
 from pyplay.templating.rendering import RenderState
 from pyplay.templating.result_size import check_repetition
 from pyplay.templating.secrets import SecretTexts
@@ -54,7 +56,7 @@ MAX_COMPILED = 20_000
 MAX_TEMPLATES = 500
 """The sizes at which the caches of compiled strings and of template files are cleared. Projects rarely reach them."""
 
-ENGINE_FILTERS = {"ansible._protomatter.finalize": finish}
+ENGINE_FILTERS = {"ansible._protomatter.finalize": pure(finish)}
 """Filters implemented by the engine. `finalize` returns a value as a variable would store it."""
 
 _DICT_ATTRIBUTES = frozenset(dir({}))
@@ -102,7 +104,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         untyped_self: Any = self
         table = partial(
             self.table_class,
-            on_clock_read=owner.on_clock_read,
+            reader=lambda call, compute: owner.reader(call, compute),  # noqa: PLW0108  # a plan replaces it
             secrets=owner.secrets,
             tolerate=owner.state.tolerate,
             is_legacy=owner.accepts_legacy_syntax,
@@ -112,7 +114,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         )
         self.tests = table("test", tests, untyped_self.tests, short_name_finders.get("test"))
         names = globals_of(self)
-        names.update(functions.GLOBALS, omit=OMIT, now=report_clock_reads(functions.now, owner.on_clock_read))
+        names.update(functions.GLOBALS, omit=OMIT)
         names[EMBEDDED] = functions.render_constant
 
     def for_files(self, options: Mapping[str, Any]) -> JinjaEnvironment:
@@ -296,7 +298,7 @@ class TemplateEnvironment:
         read_bytes: Reads a file and decrypts it if necessary. It is passed to lookups, too.
         short_name_finders: For "filter" and "test", a function that searches the collections for a short name.
             It is called only if no other function has that name.
-        on_clock_read: Called before a template reads the clock.
+        reader: Makes the calls of lookups, and of the filters and tests that are not pure.
     """
 
     jinja_class = JinjaEnvironment
@@ -313,14 +315,14 @@ class TemplateEnvironment:
         inventory_hostnames: Callable[[str], list[str]] | None = None,
         read_bytes: Callable[[str], bytes] | None = None,
         short_name_finders: Mapping[str, ShortNameFinder] | None = None,
-        on_clock_read: Callable[[], object] | None = None,
+        reader: Reader = read_plainly,
     ) -> None:
         self.settings = settings
         self.lookups: Mapping[str, Callable[..., Any]] = lookups if lookups is not None else {}
         self.secrets = secrets if secrets is not None else SecretTexts()
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
-        self.on_clock_read = on_clock_read or (lambda: None)
+        self.reader = reader
         self.state = RenderState()
         self.memo = Memo(self.secrets, self.state)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process

@@ -9,7 +9,7 @@ A loop over `settings` renders every *field*, that is, every value of a mapping.
 field's key, in `ReadLog.fields`. A `LazyMap` notes them wherever the task then uses a field with that key, as in
 `selectattr('value')` or `when: item.value`. Mappings are not told apart, which can only make a prune keep more.
 
-The tables list what is known to hand fields on. Any other filter or lookup reads all the fields that it gets.
+A filter or lookup that hands fields on declares `passes_fields`. Any other reads all the fields that it gets.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.source.read_log import LOG, READS, logged_in, note_fields
 from pyplay.source.shapes import is_map
+from pyplay.templating.effects import effects_of
 from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import RAW_MAP, LazyMap
 from pyplay.templating.memo import note_impure
@@ -28,14 +29,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.source.read_log import Fields, Read
-
-_MERGING_FILTERS = frozenset({"combine", "dict2items", "union", "unique"})
-"""These go through whole mappings, but drop nothing because of a field, unless they are given an `attribute`."""
-FILTERS = _MERGING_FILTERS | {
-    "flatten", "list", "map", "product", "reject", "rejectattr", "reverse", "select", "selectattr", "sort",
-    "subelements", "zip",
-}  # fmt: skip
-LOOKUPS = frozenset({"dict", "indexed_items", "items", "list", "nested", "subelements", "together"})
 
 
 def open_fields() -> Fields | None:
@@ -62,10 +55,11 @@ def set_aside(fields: Fields, key: Any, render: Callable[..., Any], *args: Any) 
 def call_filter(
     fields: Fields, name: str, function: Callable[..., Any], args: Sequence[Any], options: Mapping[str, Any]
 ) -> Any:
-    """Call one of `FILTERS` with plain `args`, so that each use of a field is noted: by it, and in its result."""
+    """Call a filter that `passes_fields` with plain `args`, and note each use of a field, also in its result."""
     if not fields:
         return function(*args, **options)
-    if name not in _MERGING_FILTERS or (name == "unique" and any(isinstance(each, str) for each in (*args, *options))):
+    has_attribute = name == "unique" and any(isinstance(each, str) for each in (*args, *options))
+    if has_attribute or not effects_of(name, function).merges:
         return function(*_noting(args, {}), **options)
     result = function(*args, **options)
     if name == "dict2items" and result:
@@ -75,7 +69,7 @@ def call_filter(
 
 
 def note_lookup_fields(fields: Fields, name: str, terms: Sequence[Any]) -> None:
-    """Note what one of `LOOKUPS` does with the fields of its plain `terms`."""
+    """Note what a lookup that `passes_fields` does with the fields of its plain `terms`."""
     if name == "dict":
         _move(fields, terms, "value")
     elif name == "subelements":

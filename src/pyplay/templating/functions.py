@@ -7,10 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 import jinja2
 
-from pyplay.source import inputs, read_log
+from pyplay.source import inputs
 from pyplay.source.text import Trusted
 from pyplay.templating.lookup_call import call_lookup
-from pyplay.templating.marks import lazy, reads_clock
+from pyplay.templating.marks import lazy
+from pyplay.templating.read_hook import report_clock
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -37,10 +38,9 @@ def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> A
     return call_lookup(_templar(context), name, list(terms), options, wantlist=True)
 
 
-@reads_clock
 def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
     """Return the current local or UTC time as a naive datetime, or as a string if the format `fmt` is given."""
-    read_log.note(read_log.STATE, "it reads the clock")
+    report_clock()
     moment = inputs.answer(("clock", utc), lambda: dt.datetime.now(dt.UTC if utc else None).replace(tzinfo=None))
     return moment.strftime(fmt) if fmt else moment
 

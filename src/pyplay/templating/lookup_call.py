@@ -15,13 +15,15 @@ from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.source import inputs, read_log
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.startup.dataclass import replace
+from pyplay.templating import read_hook
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.context import VarsView
+from pyplay.templating.effects import effects_of
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
-from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE, is_secret_store
+from pyplay.templating.lookups.registry import is_secret_store
 from pyplay.templating.marks import is_lazy
-from pyplay.templating.noted_reads import note_lookup
 from pyplay.templating.omit import OMIT
+from pyplay.templating.read_hook import Call
 from pyplay.templating.undefined import Undefined, UndefinedUse
 from pyplay.templating.values import finish, plain, plain_keeping_trust
 
@@ -72,9 +74,9 @@ def run_lookup(
     This is the list that a `with_<name>` loop iterates over. Raises LookupFailed, UndefinedUse or one of pyplay's
     errors.
     """
-    note_lookup(name)
     call = lookup_call(templar, wantlist=wantlist)
     function = find_lookup(templar, name)
+    effects = effects_of(name, function)
     decrypted_texts: list[str] = []  # the contents of the encrypted files that the lookup reads
     if (read := call.read_bytes) is not None:
         call = replace(
@@ -85,13 +87,12 @@ def run_lookup(
         return plain_keeping_trust(list(function(terms, call, **(options or {}))))
 
     try:
-        # A plan records the result, unless the apply can simply run the lookup again.
-        results = ask() if short_name(name) in REPEATABLE else inputs.answer(("lookup", name, terms, options), ask)
+        results = read_hook.read(Call("lookup", name, effects, (terms, options)), ask, templar.environment.reader)
     except (PyplayError, jinja2.UndefinedError, LookupFailed):
         raise
     except Exception as error:  # plugin code may raise anything
         raise LookupFailed(f"lookup '{name}': {str(error) or type(error).__name__}") from error
-    if short_name(name) not in REARRANGING:  # results that were computed from a secret are secret, too
+    if not effects.passes_values:  # results that were computed from a secret are secret, too
         templar.environment.secrets.derive((terms, options, decrypted_texts), results)
     if not inputs.view().is_live and is_secret_store(name):  # plans are posted for review
         for text in texts_in(results):

@@ -1,4 +1,4 @@
-"""Decorators that declare how a filter, test or lookup must be called, and whether it reads the disk or the clock."""
+"""Decorators that declare how a filter, test or lookup must be called. For what it reads, see `effects`."""
 
 from __future__ import annotations
 
@@ -29,19 +29,10 @@ def is_lazy(function: object) -> bool:
     return bool(getattr(function, LAZY, False))
 
 
-READS_CLOCK = "pyplay_reads_clock"
-"""The attribute that `reads_clock` sets."""
-
 TASK_STATE: ContextVar[dict[Any, Any] | None] = ContextVar("task_state", default=None)
 """What plugins keep until the running task ends on its host. It is None outside tasks."""
 
 _BUILTIN_PACKAGES = frozenset({"pyplay", "jinja2", "markupsafe", "builtins", "operator", "_operator", "math"})
-
-
-def reads_clock(function: Function) -> Function:
-    """Mark a filter or function whose result depends on the current time, so that no loop item calls it early."""
-    setattr(function, READS_CLOCK, True)
-    return function
 
 
 def is_builtin_function(function: object) -> bool:

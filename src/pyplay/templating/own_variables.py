@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from contextvars import ContextVar
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -21,6 +22,9 @@ if TYPE_CHECKING:
 
     from pyplay.templating.templar import Templar
 
+IS_FOR_OPTION: ContextVar[bool] = ContextVar("is_for_option", default=False)
+"""Whether `read_option` is rendering a value."""
+
 
 def read_option(templar: Templar, name: str) -> Any:
     """Return the rendered value of the variable `name`, or None if it is undefined, null or rendered to `omit`.
@@ -33,11 +37,15 @@ def read_option(templar: Templar, name: str) -> Any:
         return None
     check_user_written(name, raw, origin_of(raw))
     templar = for_option(templar, raw, strict=who_may_set(name) is SetBy.USERS)
-    if is_credential(name):
-        with inputs.view().live():  # a plan must not record what is read to obtain a credential
+    token = IS_FOR_OPTION.set(True)
+    try:
+        if is_credential(name):
+            with inputs.view().live():  # a plan must not record what is read to obtain a credential
+                value = templar.resolve(raw)
+        else:
             value = templar.resolve(raw)
-    else:
-        value = templar.resolve(raw)
+    finally:
+        IS_FOR_OPTION.reset(token)
     return None if value is OMIT else value
 
 

@@ -115,6 +115,7 @@ class RenderEnvironment(Protocol):
     lookups: Mapping[str, Callable[..., Any]]
     inventory_hostnames: Callable[[str], list[str]] | None
     read_bytes: Callable[[str], bytes] | None
+    reader: Callable[[Any, Callable[[], Any]], Any]
     secrets: SecretTexts
 
     @property

@@ -16,11 +16,12 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.reads import is_data, restricts_data
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, mark_trusted, origin_of
 from pyplay.templating.accumulation import accumulation_of
-from pyplay.templating.scope import MISSING, ScopeWrapper, unwrapped
+from pyplay.templating.scope import MISSING, unwrapped
 from pyplay.templating.templar import Templar
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
 from pyplay.variables.precedence import INCLUDE_VARS, SET_FACTS
+from pyplay.variables.read_watch import ALL_NAMES, watched
 from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
@@ -94,38 +95,18 @@ def _watching_templar(
     templar: Templar, on_read: Callable[[str], object], test: Callable[[object], bool] = is_data
 ) -> Templar:
     """Return a copy of `templar` that calls `on_read(name)` whenever it reads a variable whose value passes `test`."""
-    return type(templar)(
-        templar.environment,
-        _WatchedScope(templar.scope, on_read, test),
-        search_path=templar.search_path,
-        basedir=templar.basedir,
-        notices=templar.notices,
-    )
+
+    def listen(scope: Scope, name: str, raw: Any) -> None:
+        if name == ALL_NAMES or name in _MAGIC_NAMES or type(raw) is HostVars:
+            return
+        if test(raw) and not _is_trusted_scalar(scope, name, raw):
+            on_read(name)
+
+    return watched(templar, listen)
 
 
-class _WatchedScope(ScopeWrapper):
-    """Wraps a scope, and calls `on_read` for each variable that is read and whose raw value passes `test`.
-
-    This includes other hosts' variables that are read through `hostvars`.
-    """
-
-    __slots__ = ("_on_read", "_test")
-
-    def __init__(self, base: Scope, on_read: Callable[[str], object], test: Callable[[object], bool]) -> None:
-        super().__init__(base)
-        self._on_read, self._test = on_read, test
-
-    def get(self, name: str, /) -> Any:
-        """Return the raw value of `name`, or MISSING."""
-        raw = self.base.get(name)
-        if isinstance(raw, HostVars):
-            return raw.seen_by(lambda templar: _watching_templar(templar, self._on_read, self._test))
-        if name not in _MAGIC_NAMES and self._test(raw) and not self._is_trusted_scalar(name, raw):
-            self._on_read(name)
-        return raw
-
-    def _is_trusted_scalar(self, name: str, raw: Any) -> bool:
-        """Whether `raw` is a number or boolean from a user's file. Unlike strings, these carry no mark of trust."""
-        base = unwrapped(self.base)
-        source = base.source_of(name) if isinstance(raw, (int, float)) and isinstance(base, VariableScope) else None
-        return source is not None and source.origin is not None
+def _is_trusted_scalar(scope: Scope, name: str, raw: Any) -> bool:
+    """Whether `raw` is a number or boolean from a user's file. Unlike strings, these carry no mark of trust."""
+    base = unwrapped(scope)
+    source = base.source_of(name) if isinstance(raw, (int, float)) and isinstance(base, VariableScope) else None
+    return source is not None and source.origin is not None

@@ -162,13 +162,17 @@ class ControllerView(inputs.InputView):
     def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
         """See `InputView`."""
         name = plain(path)
-        return function(name) if is_installed(name) else self.on_controller(bundles.query_path, function, name)
+        if is_installed(name):
+            return function(name)
+        inputs.note_path(name, is_listed=function is os.listdir)
+        return self.on_controller(bundles.query_path, function, name)
 
     def content(self, path: inputs.StrPath) -> bytes | str:
         """See `InputView`."""
         name = plain(path)
         if is_installed(name):
             return name
+        inputs.note_path(name)
         question = (bundles.digest_of, name)
         cached = self._cached(question)
         digest, size = outcome_of(cached.bundle.replies[question])

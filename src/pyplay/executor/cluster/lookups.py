@@ -9,10 +9,12 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.executor.cluster.calls import Shared
+from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
 from pyplay.startup.fork_safety import cached_property
+from pyplay.templating.effects import effects_of
 from pyplay.templating.lookup_call import run_lookup
-from pyplay.templating.lookups.registry import LOOKUPS, REPEATABLE
+from pyplay.templating.lookups.registry import LOOKUPS
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.scope import MISSING
 from pyplay.templating.templar import Templar
@@ -34,8 +36,8 @@ class ForwardedLookups(Mapping[str, "Callable[..., Any]"]):
         self._service, self._view, self._lookups = service, view, lookups
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
-        lookup, short = self._lookups[name], short_name(name)
-        if short in REPEATABLE and lookup is LOOKUPS[short]:
+        lookup = self._lookups[name]
+        if not effects_of(name, lookup).is_direct:
             return lookup
         return _ForwardedLookup(self._service, self._view, name, lookup)
 
@@ -49,6 +51,7 @@ class ForwardedLookups(Mapping[str, "Callable[..., Any]"]):
 class _ForwardedLookup:
     def __init__(self, service: Any, view: ControllerView, name: str, own: Callable[..., Any]) -> None:
         self._service, self._view, self._name, self._own = service, view, name, own
+        self.pyplay_effects = effects_of(name, own)
 
     @cached_property
     def pyplay_lazy(self) -> bool:
@@ -60,11 +63,13 @@ class _ForwardedLookup:
         place = {"search_path": tuple(templar.search_path), "basedir": templar.basedir, "subdir": call.subdir}
         lookup = self._name, terms, options
         try:
-            results, notices, secrets = self._service.run(
+            results, notices, secrets, paths = self._service.run(
                 self._view.circumstances(), lookup, Shared(_ScopeService(templar.scope)), place, wantlist=call.wantlist
             )
         finally:
             self._view.forget()
+        for path in paths:
+            inputs.note_path(path)
         for text in secrets:
             templar.environment.secrets.add(text)
         for notice in notices:
@@ -132,12 +137,18 @@ class LookupService:
     async def run(
         self, circumstances: Any, lookup: tuple[str, Any, Any], scope: Any, place: dict[str, Any], *, wantlist: bool
     ) -> tuple[Any, ...]:
-        """Return the results of `lookup`, its warnings, and the secrets that the worker does not know yet."""
+        """Return the results of `lookup`, its warnings, the secrets that are new to the worker, and the paths read."""
         self._catch_up()
         plays, environment = self._setup.shared_tasks.plays.values(), self._setup.environment
         play = next((play for play in plays if play.basedir == place["basedir"]), None)
         templar = Templar(environment, _WorkerScope(scope, self._setup.variables.hostvars_of(play)), **place)
-        results = await self._in_thread(circumstances, lambda: run_lookup(templar, *lookup, wantlist=wantlist))
+        paths = set[str]()
+
+        def run_watched() -> list[Any]:
+            with inputs.watching_paths(paths.add):
+                return run_lookup(templar, *lookup, wantlist=wantlist)
+
+        results = await self._in_thread(circumstances, run_watched)
         secrets = tuple(environment.secrets)[self._secrets_sent :]
         self._secrets_sent += len(secrets)
-        return results, templar.take_notices(), secrets
+        return results, templar.take_notices(), secrets, sorted(paths)

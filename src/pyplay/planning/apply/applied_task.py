@@ -16,6 +16,7 @@ A task that the plan could not predict is *exempt* from the checks (see `unplann
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.outcome import without_internal_keys
@@ -39,6 +40,7 @@ from pyplay.variables.versions import VERSIONS, Versions
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterator, Sequence
+    from contextlib import AbstractContextManager
 
     from pyplay.contract.messages import TaskResult
     from pyplay.planning.apply.unplanned import PlanExemption
@@ -77,11 +79,16 @@ class AppliedTask(TaskHooks):
 
     async def run(self) -> TaskResult:
         """Run the task, and add the versions of its variables to its result."""
-        with self._recorder.replay_key():  # lookups return what they returned in the plan
+        # Lookups return what they returned in the plan.
+        with self._recorder.replay_key(), self._watching_sources():
             if skipped := self.skipped():
                 return skipped
             result = await self._recorder.run_items(self)  # calls `evaluate_loop` and `run_item`
             return self._with_versions(self._mark_if_exempt(result))
+
+    def _watching_sources(self) -> AbstractContextManager[None]:
+        checks = self._checks
+        return nullcontext() if checks.options.strict else checks.exemption.watching_sources()
 
     # -- 1. before it runs ---------------------------------------------------------------------------------------
 
@@ -90,7 +97,8 @@ class AppliedTask(TaskHooks):
 
         Otherwise return None, so that the task takes the long way and `evaluate_loop` reports the deviation.
         """
-        result = self._recorder.skipped()
+        with self._watching_sources():
+            result = self._recorder.skipped()
         if result is None:
             return None
         try:

@@ -147,6 +147,7 @@ class Applier(Observer):
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
         """Compare the hosts with the plan, if this is their first batch."""
         self._first_check.batch_began(context, play, iterator, hosts)
+        self.unplanned.batch_began(context, play, hosts)
 
     def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
         """Return a result that stops `host`, if a changed read gives the `when` of the meta task another value.

@@ -11,13 +11,13 @@ A *round* is the controller's message that gives one task to some hosts. `begin`
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.comparison import ComparisonRound
 from pyplay.contract.uncertainty import OpenEndedRound
 from pyplay.planning.apply.applied_task import AppliedTask
 from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
-from pyplay.planning.apply.unplanned import PlanExemption
+from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.record.task_recorder import RecordedTask
 from pyplay.playbook.addresses import stable_address
@@ -26,7 +26,7 @@ from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Callable, Iterable
 
     from pyplay.contract.messages import Round
     from pyplay.planning.apply.task_checks import ApplyOptions
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.playbook.model import Task
     from pyplay.tasks.context import TaskContext
+    from pyplay.templating.read_hook import Call
 
 
 class ApplyMode(RunMode):
@@ -50,6 +51,19 @@ class ApplyMode(RunMode):
     @cached_property
     def _approvals(self) -> Approvals:
         return Approvals(self._plan)
+
+    def read(self, call: Call, compute: Callable[[], Any]) -> Any:
+        """Return the plan's result of `call`. If it has none, compare a fresh one with what it has assumed."""
+        fresh: list[Any] = []
+
+        def compute_fresh() -> Any:
+            fresh.append(compute())
+            return fresh[0]
+
+        result = super().read(call, compute_fresh)
+        if fresh and call.effects.is_direct:
+            note_result(call.question, result)
+        return result
 
     def begin(self, work: Round) -> None:
         """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""

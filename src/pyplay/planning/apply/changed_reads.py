@@ -19,7 +19,7 @@ from os.path import commonprefix
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.source.shapes import is_list, is_map
-from pyplay.variables.read_watch import watched
+from pyplay.variables.read_watch import host_of, watched
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -170,7 +170,7 @@ class ReadTrail:
 
     def watching(self, base: Templar) -> Templar:
         """Return a templar like `base` whose reads count."""
-        return watched(base, lambda host, name: self._names.setdefault((host, name)))
+        return watched(base, lambda scope, name, _raw: self._names.setdefault((host_of(scope), name)))
 
     def reads(self, *, volatile: bool = True) -> list[ChangedRead]:
         """Return the changed reads behind the variables so far. Those that are only `volatile` can be left out."""

@@ -1,7 +1,8 @@
 """Track, during an apply, the tasks that the plan could not predict.
 
 An example is the content of an include whose file name was unknown during planning. The plan marks the step of that
-include as *open-ended*.
+include as *open-ended*. Another is a task whose template or file of variables a command has rewritten (see
+`assumed_sources`).
 
 These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
 run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
@@ -13,28 +14,39 @@ run unguarded, as do the tasks that read the variables they set. All other tasks
 from __future__ import annotations
 
 from collections import defaultdict
+from contextlib import contextmanager
+from contextvars import ContextVar
 from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
 from pyplay.planning.record.attachments import steps_of
+from pyplay.planning.snapshot.assumed_sources import is_other_result, was_rewritten
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR, stable_address
+from pyplay.playbook.vars_files import choices, places
+from pyplay.source import inputs
 from pyplay.source.booleans import read_boolean
+from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.variables.read_watch import watched
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
+    from collections.abc import Collection, Generator, Iterator, Sequence
 
     from pyplay.contract.messages import Round, TaskResult
+    from pyplay.engine.context import RunContext
     from pyplay.planning.model.steps import Plan
-    from pyplay.playbook.model import Task
+    from pyplay.playbook.model import Play, Task
+    from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
+
+_WATCHING: ContextVar[PlanExemption | None] = ContextVar("exemption", default=None)
+_IN_HOSTVARS = "hostvars."
 
 
 class UnplannedTasks:
-    """Tracks the hosts for which `plan` has an open-ended step.
+    """Tracks the hosts for which `plan` has an open-ended step, or on which a task has run unguarded.
 
     `changes` lists, by host, the names of the unguarded tasks that reported a change.
     """
@@ -47,7 +59,21 @@ class UnplannedTasks:
                 self._prefixes[name] = prefixes
         # By host, the variables that unguarded tasks have set.
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
+        self._in_hostvars = frozenset[str]()  # the same of all hosts, as other hosts read them
+        self._hosts = tuple(plan.hosts)
         self.changes: defaultdict[str, list[str]] = defaultdict(list)
+
+    def batch_began(self, context: RunContext, play: Play, hosts: Sequence[str]) -> None:
+        """Record the variables of those `vars_files` of `play` that the apply has rewritten."""
+        names = (str(name) for entry in play.vars_files for name in choices(entry))
+        for path in (inputs.abspath(path) for name in names for path in places(name, play.basedir)):
+            if was_rewritten(path) and inputs.is_file(path) and is_map(variables := context.read_file(path)):
+                self._add_variables(hosts, variables)
+
+    def _add_variables(self, hosts: Collection[str], names: Collection[str]) -> None:
+        for host in hosts:
+            self._prefixes.setdefault(host, set())
+            self._variables[host] = self._variables.get(host, frozenset[str]()).union(names)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Split `rounds`, so that each host with an open-ended step gets its own `OpenEndedRound`."""
@@ -55,11 +81,14 @@ class UnplannedTasks:
 
     def _split(self, task: Task, work: Round) -> Iterator[Round]:
         if others := tuple(host for host in work.hosts if host not in self._prefixes):
-            yield replace(work, hosts=others)
+            if self._in_hostvars:
+                yield OpenEndedRound(task.id, others, work.position, unplanned=False, variables=self._in_hostvars)
+            else:
+                yield replace(work, hosts=others)
         for host in work.hosts:
             if host in self._prefixes:
-                unplanned = self._is_unplanned(task, host)
-                yield OpenEndedRound(task.id, (host,), work.position, unplanned, self._variables[host])
+                variables = self._in_hostvars.union(self._variables.get(host, ()))
+                yield OpenEndedRound(task.id, (host,), work.position, self._is_unplanned(task, host), variables)
 
     def _is_unplanned(self, task: Task, host: str) -> bool:
         prefixes = tuple(self._prefixes.get(host, ()))
@@ -74,13 +103,14 @@ class UnplannedTasks:
         names = set(_variables_of(task, result))
         if result.skipped and not self._is_unplanned(task, result.host):
             names.update(_variables_of_skipped(task))
+        self._in_hostvars |= {_IN_HOSTVARS + name for name in names}
         if names:  # a template can also reach any of these variables through `vars` and `hostvars`
             names |= {"vars", "hostvars"}
         may_affect_other_hosts = task.run_once or task.delegate_facts
-        affected_hosts = list(self._prefixes) if may_affect_other_hosts else [result.host]
-        for host in affected_hosts:
-            self._variables[host] |= names
-            if result.includes:
+        affected_hosts = {result.host, *self._hosts} if may_affect_other_hosts else {result.host}
+        self._add_variables(affected_hosts, names)
+        if result.includes:
+            for host in affected_hosts:
                 self._prefixes[host].add(_prefix(task.address))
 
     def may_deviate(self, task: Task, host: str) -> bool:
@@ -90,7 +120,7 @@ class UnplannedTasks:
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Let the handlers of an unguarded task run, whether or not the plan has them."""
         if _is_unguarded(result):
-            self._prefixes[result.host].update(_prefix(handler.address) for handler in handlers)
+            self._prefixes.setdefault(result.host, set()).update(_prefix(handler.address) for handler in handlers)
 
 
 def _prefix(address: str) -> str:
@@ -126,22 +156,45 @@ def _variables_of_skipped(task: Task) -> Iterator[str]:
         yield ANY_VARIABLE
 
 
+def note_result(question: inputs.Question, result: object) -> None:
+    """Exempt the current task if a plugin has returned another `result` than the plan has assumed."""
+    if (exemption := _WATCHING.get()) is not None and is_other_result(question, result):
+        exemption.granted = True
+
+
 class PlanExemption:
     """Decides whether one task is exempt from the plan's checks.
 
     If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
-    reads one of `variables`.
+    reads one of `variables`, or a source that the apply has rewritten.
     """
 
     def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
         self._variables = variables
+        self._own_scope: Scope | None = None
         self.granted = unplanned or ANY_VARIABLE in variables
 
     def watching(self, base: Templar) -> Templar:
         """Return a templar like `base` that grants the exemption when one of the variables is read."""
         if self.granted or not self._variables:
             return base
+        self._own_scope = base.scope
         return watched(base, self._note_read)
 
-    def _note_read(self, _host: str, name: str) -> None:
-        self.granted = self.granted or name in self._variables
+    @contextmanager
+    def watching_sources(self) -> Generator[None]:
+        """Grant the exemption if the block finds other files or results than the plan has assumed."""
+        before = _WATCHING.get()
+        _WATCHING.set(self)
+        try:
+            with inputs.watching_paths(self._note_path):
+                yield
+        finally:
+            _WATCHING.set(before)
+
+    def _note_path(self, path: str) -> None:
+        self.granted = self.granted or was_rewritten(path)
+
+    def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
+        is_other_scope = scope is not self._own_scope
+        self.granted |= name in self._variables or (is_other_scope and _IN_HOSTVARS + name in self._variables)

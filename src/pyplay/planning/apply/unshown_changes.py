@@ -51,6 +51,7 @@ def _shown_as_changing(steps: Sequence[Step]) -> set[ResourceId]:
             shown.update(resource.id for resource in step.resources)
         shown.update(resource.id for resource in step.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
+        shown.update(resource.id for resource in step.resources if "content" in resource.unknown)
     return shown
 
 

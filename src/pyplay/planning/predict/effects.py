@@ -13,9 +13,13 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, UNSEEN, Effect
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
+from pyplay.planning.predict.controller_files import LISTED_WRITES
 from pyplay.planning.record import traits
 from pyplay.playbook.action_table import traits_of
+from pyplay.source import inputs
+from pyplay.source.booleans import read_boolean
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
     from pyplay.planning.predict.forecast_log import ForecastLog
@@ -25,7 +29,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Effects:
-    """Records the effects that `task` has on `machine`.
+    """Records the effects that `task` has on `machine` when it runs for `host`.
 
     `journal` shares the effects with the other workers. `basedir` is the directory of the task's playbook.
     """
@@ -34,6 +38,7 @@ class Effects:
     task: Task
     machine: str
     basedir: str
+    host: str
 
     def mark(self, machine: str, *marks: str) -> None:
         """Add flags to the forecast of `machine`. `marks` are constants from `model.forecast`, such as OPAQUE."""
@@ -65,13 +70,45 @@ class Effects:
     def add_possible(self, args: ModuleOptions) -> None:
         """Add the worst-case effect that the task may have when it runs with the arguments `args`."""
         action = traits_of(self.task.resolved_action)
-        # It writes on the controller, not on its host.
-        if action.name == "fetch":
-            dest = args.get("dest")
-            tree = os.path.normpath(os.path.join(self.basedir, dest)) if isinstance(dest, str) else ""  # noqa: PTH118  # plain text
-            self.journal.add(CONTROLLER, Effect(task=self.task.label, paths=(tree + "/",)))
+        if (download := self._download(args)) is not None:  # it writes on the controller, not on its host
+            self.journal.add(CONTROLLER, download)
             return
         self.journal.add(self.machine, traits.possible_effect(self.task, args))
         # It may be a cloud module. A host that cannot be reached now may then exist by the time of its play.
         if self.machine == CONTROLLER and action.is_third_party:
             self.mark(CONTROLLER, PROVISIONS)
+
+    def add_listed(self, step: Step, args: ModuleOptions) -> None:
+        """Note which files of the controller the finished `step` is listed as changing. See `controller_files`."""
+        download = self._download(args)
+        if download is None and self.machine != CONTROLLER:
+            return
+        if step.verdict is Verdict.CONTINGENT:
+            self.mark(LISTED_WRITES, UNSEEN)
+        elif paths := download.paths if download else self._listed_paths(step, args):
+            self.journal.add(LISTED_WRITES, Effect(task=step.name, paths=paths))
+
+    def _listed_paths(self, step: Step, args: ModuleOptions) -> tuple[str, ...]:
+        resources = [each for each in (*step.resources, *step.preview) if each.change is not Change.READ]
+        changing = [each for each in resources if each.changes] or resources
+        if written := tuple(path for each in changing for path in each.writes):
+            return written
+        if traits_of(self.task.resolved_action).runs_command:
+            args = {name: args.get(name) for name in ("creates", "removes")}
+        return traits.possible_effect(self.task, args).paths or tuple(traits.paths_in(args))
+
+    def _download(self, args: ModuleOptions) -> Effect | None:
+        """Return the effect on the controller of a task that copies files to it, or None for any other task."""
+        name = traits_of(self.task.resolved_action).name
+        known = {option: value for option, value in args.items() if unknown_in(value) is None}
+        if name != "fetch" and (name, known.get("mode")) != ("synchronize", "pull"):
+            return None
+        dest = known.get("dest")
+        if not isinstance(dest, str):
+            return Effect(task=self.task.label, marks=(OPAQUE,))
+        if name == "fetch" and "flat" not in args:
+            dest += f"/{self.host}"
+        elif name == "fetch" and read_boolean(known.get("flat")) and dest.endswith("/"):
+            dest += str(known.get("src", "")).rpartition("/")[2]
+        tree = os.path.normpath(os.path.join(self.basedir, inputs.expanduser(dest)))  # noqa: PTH118  # plain text
+        return Effect(task=self.task.label, paths=(tree + "/",))

@@ -52,7 +52,7 @@ class ItemDraft:
     @property
     def effects(self) -> Effects:
         """Adds what the task will change to the forecast, against which later tasks are planned."""
-        return Effects(self.probe.journal, self.item.task, self.probe.machine(), self.item.play.basedir)
+        return Effects(self.probe.journal, self.item.task, self.probe.machine(), self.item.play.basedir, self.item.host)
 
     @property
     def shape(self) -> ResultShape:

@@ -1,85 +1,164 @@
-"""Lookups during planning.
+"""Lookups, filters and tests during planning.
 
-A lookup's result is unknown until the plan is applied in two cases: one of its terms is unknown, or an earlier task may
-write a file that the lookup reads.
+A result is unknown until the plan is applied in two cases: one of a lookup's terms is unknown, or an earlier task may
+write a file that the function reads. A plugin may read any file.
 
 Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
-fetched it, so the lookup would fail or return the old key. `Unknown.refuse` raises an error that marks the value as
-unknown instead.
+fetched it, so the lookup fails or returns the old key. That outcome is not recorded, so the apply reads again, and only
+a preview gets it. For anyone else, `Unknown.refuse` raises an error that marks the value as unknown.
 """
 
 from __future__ import annotations
 
-import functools
-import posixpath
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from contextlib import contextmanager, nullcontext
+from functools import partial
+from typing import TYPE_CHECKING, Any, NoReturn
 
-from pyplay.planning.model.forecast import OPAQUE, Forecast
+from jinja2 import UndefinedError
+
+from pyplay.planning.predict.controller_files import ControllerFiles, Writer
+from pyplay.planning.predict.opened_files import collecting_signs
+from pyplay.planning.snapshot.assumed_sources import assume_result
+from pyplay.planning.snapshot.replay_keys import CURRENT, NESTED, during, key_of
+from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list
-from pyplay.templating.marks import is_lazy
-from pyplay.templating.unknowns.value import Unknown, unknown_in
+from pyplay.templating.effects import UNDECLARED, Reads
+from pyplay.templating.marks import TASK_STATE
+from pyplay.templating.own_variables import IS_FOR_OPTION
+from pyplay.templating.read_hook import read_plainly
+from pyplay.templating.unknowns.present import Doubt, Present, assume, is_preview
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 
-_READ_NAMED_FILES = frozenset({"file", "ini", "csvfile", "unvault"})
-_READ_ANY_FILE = frozenset({"fileglob", "pipe", "lines"})
-_REARRANGE = frozenset({"items", "list", "indexed_items", "nested", "together", "dict"})
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
 
-
-class PlannedLookups(Mapping[str, "Callable[..., Any]"]):
-    """Wraps `lookups` for planning. `controller` returns the predicted changes to the controller's own machine."""
-
-    def __init__(self, lookups: Mapping[str, Callable[..., Any]], controller: Callable[[], Forecast]) -> None:
-        self._lookups, self._controller = lookups, controller
-
-    def __getitem__(self, name: str) -> Callable[..., Any]:
-        return _PlannedLookup(short_name(name), self._lookups[name], self._controller)
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._lookups)
-
-    def __len__(self) -> int:
-        return len(self._lookups)
+    from pyplay.planning.predict.forecast_log import ForecastLog
+    from pyplay.templating.environment import TemplateEnvironment
+    from pyplay.templating.read_hook import Call
 
 
-class _PlannedLookup:
-    def __init__(self, name: str, lookup: Callable[..., Any], controller: Callable[[], Forecast]) -> None:
-        functools.update_wrapper(self, lookup)
-        self._name, self._lookup, self._controller = name, lookup, controller
+class _Provisional(Exception):  # noqa: N818  # no error
+    """The outcome that a call has now, before `writer` has run. It is raised so that the plan does not record it.
 
-    @property
-    def pyplay_lazy(self) -> bool:
-        """Whether the lookup accepts undefined values. See `marks.lazy`."""
-        return is_lazy(self._lookup)
+    Without a `writer`, the plan relies on the outcome, and the apply verifies it.
+    """
 
-    @property
-    def definitions(self) -> Any:
-        """The options that the lookup documents, or None if it is built in."""
-        return getattr(self._lookup, "definitions", None)
+    def __init__(self, writer: Writer | None, value: Any = None, error: Exception | None = None) -> None:
+        self.writer, self.value, self.error = writer, value, error
 
-    def __call__(self, terms: Any, *args: Any, **options: Any) -> Any:
-        # These lookups pass unknown terms through. Only a term that may be a list makes the number of items unknown.
-        if self._name in _REARRANGE and is_list(terms):
-            unknown = next((term for term in terms if isinstance(term, Unknown) and term.members is None), None)
-        else:
-            unknown = unknown_in((terms, options))
-        if unknown is not None:
-            unknown.refuse()
-        if cause := self._writer((terms, options)):
-            Unknown(f"what the lookup '{self._name}' reads after '{cause}'").refuse()
-        return self._lookup(terms, *args, **options)
+    def result(self) -> Any:
+        if self.error is not None:
+            raise self.error
+        return self.value
 
-    def _writer(self, arguments: Any) -> str:
-        """Return the name of an earlier task that may write a file that this lookup reads, or ""."""
-        if self._name in _READ_ANY_FILE:
-            return self._controller().first  # the first task that may change anything there
-        if self._name not in _READ_NAMED_FILES:
-            return ""
-        forecast, arguments_text = self._controller(), str(arguments)
-        if task := forecast.task_with_mark(OPAQUE):  # such as a command, which may write any file
-            return task
-        # A lookup searches several directories for a relative path, so only the file's name is compared.
-        for path, task in forecast.paths.items():
-            if posixpath.basename(path.rstrip("/")) in arguments_text:
-                return task
-        return ""
+
+@contextmanager
+def planned_in_engine(environment: TemplateEnvironment, journal: ForecastLog) -> Generator[None]:
+    """Make the controller's own reads, as for `hosts` and `vars_files`, heed `journal` during the block."""
+
+    def read(call: Call, compute: Callable[[], Any]) -> Any:
+        journal.refresh()
+        return planned_result(call, compute, ControllerFiles(journal), has_preview=False)
+
+    before, environment.reader = environment.reader, read
+    try:
+        yield
+    finally:
+        environment.reader = before
+
+
+def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFiles, *, has_preview: bool = True) -> Any:
+    """Return the result of `call`. Raises UnknownUseError if only the apply can know it.
+
+    A caller that has no preview gets the present value, if nothing speaks against that.
+    """
+    if call.kind == "lookup":
+        _require_known_terms(call)
+    if not call.effects.may_read_files or files.any_writer() is None:
+        return read_plainly(call, compute)
+    # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
+    earlier = _outcomes_in_task(call)
+    if not (earlier and is_preview()):
+        try:
+            return read_plainly(call, partial(_compute_if_final, call, compute, files))
+        except _Provisional as raised:
+            earlier.append(raised)
+    outcome = earlier[-1]
+    if outcome.writer is None:
+        assume_result(call.question, outcome.value)
+        return outcome.value
+    if not has_preview and outcome.error is None and outcome.writer.doubt is Doubt.NONE:
+        return outcome.value
+    is_for_plugin = CURRENT.get() is NESTED  # whose own result is provisional
+    if is_for_plugin or _is_fit_to_connect(call, outcome, files) or assume(Present(None, outcome.writer.doubt)):
+        return outcome.result()
+    return _refuse(call, outcome.writer.task)
+
+
+def _refuse(call: Call, task: str) -> NoReturn:
+    Unknown(f"what the {call.kind} '{short_name(call.name)}' reads after '{task}'").refuse()
+
+
+def _require_known_terms(call: Call) -> None:
+    terms, _options = call.arguments
+    if call.effects.passes_unknowns and is_list(terms):  # only a term that may be a list hides the number of items
+        unknown = next((term for term in terms if isinstance(term, Unknown) and term.members is None), None)
+    else:
+        unknown = unknown_in(call.arguments)
+    if unknown is not None:
+        unknown.refuse()
+
+
+def _outcomes_in_task(call: Call) -> list[_Provisional]:
+    """Return the list in which the current task keeps the outcomes of `call`, if that may have side effects."""
+    state = TASK_STATE.get()
+    if state is None or not call.effects.acts:
+        return []
+    try:
+        return state.setdefault((_Provisional, key_of(call.question)), [])
+    except (UndefinedError, ValueError):  # an argument with an undefined member, or a cycle
+        return []
+
+
+def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerFiles) -> Any:
+    """Return `compute()`. Raises _Provisional if an earlier task may change its outcome."""
+    paths = set[str]()
+
+    def note_path(path: str) -> None:
+        paths.add(path)
+        # `password` must not create a file that an earlier task is going to create.
+        if call.effects.acts and call.effects.reads is Reads.FILES and (task := files.listed_writer_of([path])):
+            _refuse(call, task)
+
+    signs = collecting_signs(paths, call) if call.effects.reads is Reads.ANYTHING else nullcontext()
+    value = error = None
+    try:
+        with inputs.watching_paths(note_path), signs, during(NESTED if call.effects.is_direct else CURRENT.get()):
+            value = compute()
+    except UnknownUseError:
+        raise
+    except Exception as raised:  # noqa: BLE001  # plugin code may raise anything; it is raised again
+        error = raised
+    if call.effects.reads is Reads.ANYTHING:
+        if call.kind != "lookup" and error is None and files.writer_of(paths) is None:  # most filters read nothing
+            raise _Provisional(None, value)
+        writer = files.any_writer(paths)
+    elif call.effects.reads is Reads.SOURCES:
+        writer = files.writer_of_sources(paths, has_failed=error is not None)
+    else:
+        writer = files.writer_of(paths)
+    if writer is not None:
+        raise _Provisional(writer, value, error)
+    if error is not None:
+        raise error
+    return value
+
+
+def _is_fit_to_connect(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:
+    """Whether the call is for a variable such as `ansible_host`, and the plan goes on with its present value.
+
+    Without it, no task of the host could be planned. That is worth it only if a change is known to reach the read.
+    """
+    is_reached = files.has_changes and call.effects is not UNDECLARED
+    return IS_FOR_OPTION.get() and outcome.error is None and not is_reached

@@ -25,6 +25,7 @@ from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
+from pyplay.planning.predict.lookups import planned_in_engine
 from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.read_only_tasks import declaration_warnings
@@ -85,7 +86,11 @@ def _run_planning(
     """
     builder = PlanBuilder()
     planner = Planner(builder, trace)
-    with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(ForecastLog(file.name)) as journal:
+    with (
+        tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
+        closing(ForecastLog(file.name)) as journal,
+        planned_in_engine(project.environment, journal),
+    ):
         exit_code = run_playbooks(
             project,
             console,

@@ -24,8 +24,9 @@ from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRoun
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
+from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
-from pyplay.planning.predict.lookups import PlannedLookups
+from pyplay.planning.predict.lookups import planned_result
 from pyplay.planning.predict.planned_conditions import PlannedConditions
 from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
@@ -58,6 +59,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
+    from pyplay.templating.read_hook import Call
 
 _FAILURE_VARIABLES = ("ansible_failed_task", "ansible_failed_result")
 _SUMMARY_KEYS = ("changed", "skipped", "warnings", "deprecations")
@@ -78,9 +80,9 @@ class PlanMode(RunMode):
     def _journal(self) -> ForecastLog:
         return ForecastLog(self._path)
 
-    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
-        """Return `lookups`, wrapped so that their results can be unknown."""
-        return PlannedLookups(lookups, lambda: self._journal.forecast(CONTROLLER))
+    def read(self, call: Call, compute: Callable[[], Any]) -> Any:
+        """Return the result of a lookup, filter or test. Raises UnknownUseError if only the apply can know it."""
+        return planned_result(call, compute, ControllerFiles(self._journal))
 
     def begin(self, work: Round) -> None:
         """Remember the engine's uncertainties about the hosts in `work`, and read the other workers' predictions."""

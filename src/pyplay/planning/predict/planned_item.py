@@ -23,7 +23,14 @@ from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.contract.uncertainty import Uncertainty
 from pyplay.contract.values import author_failure
-from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError, UndefinedError
+from pyplay.diagnostics.errors import (
+    AuthorError,
+    BecomeError,
+    HostUnreachable,
+    RunnerError,
+    TemplateError,
+    UndefinedError,
+)
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, Forecast
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
@@ -45,7 +52,7 @@ from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
-from pyplay.tasks.includes import INCLUDES
+from pyplay.tasks.includes import INCLUDES, note_included_file
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
@@ -54,6 +61,7 @@ from pyplay.templating.unknowns.value import Unknown, find_causing_unknown, unkn
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable
 
+    from pyplay.contract.messages import IncludeCall
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.planning.predict.reevaluation import Reach
@@ -137,6 +145,8 @@ class PlannedItem:
             # Record the present state of its files, so that the apply notices if they are edited after the plan.
             self._draft.step = await with_probes(step, self._probe)
         await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
+        if (step := self._draft.step) is not None and _is_listed_work(step):
+            self._draft.effects.add_listed(step, self._item.arguments or {})
         return result
 
     async def _add_expectation(self, predicted: Unknown | None) -> None:
@@ -167,11 +177,18 @@ class PlannedItem:
     def _check_include(self) -> None:
         """Leave an include undecided if what it loads is unknown, or if it may not run."""
         call = self._item.outcome.include
-        if call is not None and (unknown := unknown_in((call.args, call.apply))) is not None:
+        if call is not None and (unknown := self._unknown_of_include(call)) is not None:
             self._item.outcome.include = None
             unknown.refuse()
         if self._conditions.uncertainty is not None:  # the engine then marks the included tasks as undecided
             self._draft.step = undecided_step(self._draft, self._lifecycle, self._conditions.uncertainty, harmless=True)
+
+    def _unknown_of_include(self, call: IncludeCall) -> Unknown | None:
+        if (unknown := unknown_in((call.args, call.apply))) is not None:
+            return unknown
+        with self._probe.watching_sources():
+            note_included_file(call.args, self._item.templar())
+        return self._probe.stale_source()
 
     def _leave_undecided(self, uncertainty: Uncertainty, variables: Iterable[str] | None = None) -> Result:
         return leave_undecided(self._draft, self._lifecycle, uncertainty, variables, is_reached=self._reach.is_certain)
@@ -227,7 +244,7 @@ class PlannedItem:
             if await self._probe.needs_no_probe(call):
                 return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
             answer = outcome.add_standard_keys(await self._probe.run_action(call))
-        except (ActionFailed, HostUnreachable, BecomeError, RunnerError) as error:
+        except (ActionFailed, TemplateError, HostUnreachable, BecomeError, RunnerError) as error:
             self._probe.defer_if_fixable(error)
             raise
         resources, forecast, probe = self._recorder.resources, self._probe.forecast, self._probe
@@ -253,13 +270,19 @@ class PlannedItem:
         if unknown is not None and name != "set_fact":
             unknown.refuse()
         try:
-            answer = await action_of(call.task.resolved_action)(call)
+            with self._probe.watching_sources():
+                answer = await action_of(call.task.resolved_action)(call)
         except ActionFailed as error:
             if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
             if cause := self._variables_forecast.task_with_mark(OPEN_ENDED):  # an unloaded include, say
                 Unknown(f"what '{cause}' installs or creates").refuse()
+            self._probe.defer_if_fixable(error)
             raise
+        if (stale := self._probe.stale_source()) is not None:  # the file of variables may also get new ones
+            self._draft.answer = answer
+            self._draft.set_unknown(list(answer["ansible_facts"]), stale)
+            stale.refuse()
         if name == "set_fact" and unknown is not None:  # give its unknowns a `.present`, as `_add_expectation` does
             with self._same_random_values():
                 answer["ansible_facts"] = with_present_values(self._item, answer["ansible_facts"])
@@ -296,6 +319,13 @@ class PlannedItem:
         if predicted["failed"] is True:
             outcome.set_failed(result, failed=True)
         return {**result, "changed": predicted["changed"] is not False, PREDICTED_RESULT_KEY: predicted}
+
+
+def _is_listed_work(step: Step) -> bool:
+    """Whether the plan tells its reader that `step` changes something, or may."""
+    if step.harmless or step.is_expected_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
+        return False
+    return step.verdict is not Verdict.NONE or not step.settled
 
 
 def uncertainty_about(error: AuthorError, forecast: Forecast) -> Uncertainty | None:

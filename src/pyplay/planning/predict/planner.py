@@ -22,7 +22,7 @@ from pyplay.engine.context import Observer
 from pyplay.engine.play_run import PlayRun
 from pyplay.engine.render import Renderer
 from pyplay.inventory.patterns import select_names
-from pyplay.planning.model.steps import WHOLE_TASK, Expectation, HostStatus, Step, Verdict
+from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Step, Verdict
 from pyplay.planning.predict.uncertainty import Uncertainties
 from pyplay.planning.record.attachments import steps_of
 from pyplay.playbook.action_table import traits_of
@@ -48,6 +48,7 @@ class Planner(Observer):
         self._uncertainties = Uncertainties()
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
         self._unknown_inventory = ""  # what is unknown, once an undecided task may have changed the inventory
+        self._local_action = ""  # the first task that may create any file on the controller
         self._batch: Batch | None = None  # the latest one
         self._waiting = set[str]()  # the hosts of the latest play whose batch has not begun
         self._ended_plays = 0
@@ -91,6 +92,8 @@ class Planner(Observer):
         unknown = find_causing_unknown(error)
         if unknown is not None:
             uncertainty = Uncertainty(unknown.reason, unknown.decided_by)
+        elif self._local_action and error.diagnostics[0].code == "missing-file":
+            uncertainty = Uncertainty(f"what '{self._local_action}' does; currently: {error}")
         else:
             uncertainty = self._uncertainties.at(host, iterator.state(host))
         if uncertainty is not None:
@@ -168,6 +171,8 @@ class Planner(Observer):
         host = result.host
         for step in steps_of(result):
             self._builder.add(host, _with_titles(step, self._titles[host]) if host in self._titles else step)
+            if step.verdict is Verdict.ACTION and (step.scope or host) == CONTROLLER:
+                self._local_action = self._local_action or step.name
         new_variables = result.store.get("set_facts", {}).get(host, {})
         for name, value in new_variables.items():
             if unknown_in(value) is not None:

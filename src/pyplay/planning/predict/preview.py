@@ -21,7 +21,6 @@ from pyplay.actions.registry import action_of
 from pyplay.contract.outcome import add_standard_keys
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.predict.probed_item import run_with_known_content
 from pyplay.planning.predict.probes import content_diffs, without_known_content
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
@@ -30,6 +29,7 @@ from pyplay.planning.record import traits
 from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
+from pyplay.source import inputs
 from pyplay.source.booleans import may_be_true, read_boolean
 from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
 from pyplay.source.shapes import is_map
@@ -144,13 +144,12 @@ class Previewer:
         """Run the action in check mode. Raises what `tolerating_errors` tolerates."""
         task, action = self._task, traits_of(self._task.resolved_action)
         reported: list[Resource] = []
-        sources: list[str] = []  # the files on the controller from which the calls take their content
 
         async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
             terms = Terms(is_probe=True, tracks_ids=False)
-            finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
+            with inputs.watching_paths(None):  # the module's code is no source
+                finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
             reported.extend(finding.resources)
-            sources.append(str(sent.args.get("_source", "")))
             return finding.result
 
         async def render(function: Callable[..., Any], *arguments: Any) -> Any:
@@ -163,7 +162,8 @@ class Previewer:
         call = replace(call, remote=intercepted(call.remote, probe))
         if action.name == "template":  # the template file gets present values, too
             call = replace(call, render=render)
-        answer, unknown_content = await run_with_known_content(call)
+        with self._probe.watching_sources():
+            answer, unknown_content = await run_with_known_content(call)
         if answer.get("failed") or answer.get("skipped"):
             return Preview()
 
@@ -185,16 +185,13 @@ class Previewer:
         if self._step.is_uncertain and (outlook := self._probe.in_turn(resources)).revised:
             is_told = outlook.changes or not is_partial
             return Preview(changes=outlook.changes if is_told else None, resources=outlook.resources, diffs=diffs)
-        if not changes and (is_partial or self._is_outdated(reported, sources)):
+        if not changes and (is_partial or self._is_outdated(reported)):
             return Preview(resources=resources)
         return Preview(add_standard_keys(answer), changes, resources, diffs)
 
-    def _is_outdated(self, resources: list[Resource], sources: list[str]) -> bool:
-        """Whether earlier tasks are expected to change `resources`, or may write their `sources` on the controller."""
-        if any(map(self._probe.forecast.expected.disturbs, resources)):
-            return True
-        controller = self._probe.journal.forecast(CONTROLLER)
-        return any(controller.writes(source) for source in sources if source)
+    def _is_outdated(self, resources: list[Resource]) -> bool:
+        """Whether earlier tasks are expected to change `resources`, or their sources on the controller."""
+        return any(map(self._probe.forecast.expected.disturbs, resources)) or self._probe.has_outdated_source()
 
 
 def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> bool:

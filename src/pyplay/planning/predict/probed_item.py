@@ -13,7 +13,7 @@ prediction is possible, `Unknown.refuse()` raises an error that leaves the item 
 
 from __future__ import annotations
 
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionCall, ActionFailed
@@ -22,16 +22,19 @@ from pyplay.actions.files import Content
 from pyplay.actions.registry import action_of
 from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import AuthorError, BecomeError
+from pyplay.diagnostics.errors import AuthorError, BecomeError, TemplateError
 from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
 from pyplay.planning.model.steps import CONTROLLER, may_keep_content
 from pyplay.planning.model.values import to_stored
+from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.record import traits
 from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.model import TaskKind
+from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import Result
 from pyplay.startup.dataclass import replace
@@ -64,6 +67,7 @@ class ItemProbe:
     Attributes:
         is_read_only_run: Whether the real run would do no more than the probe does.
         unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
+        source_paths: What the action has read on the controller, such as its `src`.
         unknown_content: Set if the content of the file to write is unknown.
         outlook: What the item is expected to do to the resources that it has reported.
     """
@@ -78,6 +82,7 @@ class ItemProbe:
         self.recorder, self.journal, self._item = recorder, journal, recorder.item
         self._wait_for_turn, self._routes = turn, routes
         self.is_read_only_run = self.unsure = False
+        self.source_paths = set[str]()
         self.unknown_content: Unknown | None = None
         self.outlook = InTurn()
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
@@ -168,7 +173,8 @@ class ItemProbe:
 
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make and record one module call of the probe."""
-        return await self.recorder.call(call, self._examine)
+        with inputs.watching_paths(None):  # the module's code is no source
+            return await self.recorder.call(call, self._examine)
 
     async def _examine(self, call: RemoteCall) -> Finding:
         """Probe with the predicted paths. If more predicted paths then turn out to be relevant, probe again."""
@@ -216,7 +222,8 @@ class ItemProbe:
         is_third_party = traits_of(call.task.resolved_action).is_third_party
         if is_third_party and await cast("TaskRemote", call.remote).device():
             return await self._run_on_device(call)
-        answer, self.unknown_content = await run_with_known_content(call)
+        with self.watching_sources():
+            answer, self.unknown_content = await run_with_known_content(call)
         return answer
 
     async def _run_on_device(self, call: ActionCall) -> Result:
@@ -258,8 +265,9 @@ class ItemProbe:
         """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
         forecast, controller = self.forecast, self.journal.forecast(CONTROLLER)
         opaque = forecast.task_with_mark(OPAQUE)
-        if isinstance(error, ActionFailed):  # a source file on the controller may not exist yet
-            cause = controller.first if traits_of(self._item.task.resolved_action).local_file else ""
+        if isinstance(error, (ActionFailed, TemplateError)):  # a source file on the controller may not exist yet
+            writer = self.files.writer_of_sources(self.source_paths, has_failed=True)
+            cause = writer.task if writer else ""
         elif isinstance(error, BecomeError):
             # An earlier task may install sudo, create the user, or write the sudoers file.
             cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
@@ -269,17 +277,28 @@ class ItemProbe:
         if cause:
             Unknown(f"what '{cause}' does; currently: {error}").refuse()
 
+    @property
+    def files(self) -> ControllerFiles:
+        """What the earlier steps do to the controller's files."""
+        return ControllerFiles(self.journal)
+
+    def watching_sources(self) -> AbstractContextManager[None]:
+        """Return a context that fills `source_paths`, if the item's action takes files from the controller."""
+        task = self._item.task
+        has_source = traits_of(task.resolved_action).local_file or task.kind is TaskKind.INCLUDE_TASKS
+        return inputs.watching_paths(self.source_paths.add if has_source else None)
+
+    def has_outdated_source(self) -> bool:
+        """Whether the plan lists a change to one of `source_paths`."""
+        return bool(self.files.listed_writer_of(self.source_paths))
+
     def stale_source(self) -> Unknown | None:
-        """Return an `Unknown` if an earlier task may write the item's source file on the controller; otherwise None."""
-        controller = self.journal.forecast(CONTROLLER)
-        if not controller.first:
-            return None
-        sources = [str(call.args["_source"]) for call in self.recorder.calls if "_source" in call.args]
-        is_copy = sources and traits_of(self._item.task.resolved_action).name == "copy"
-        # A command on the controller, such as `make`, may build the file that is copied.
-        building_task = controller.task_with_mark(OPAQUE) if is_copy else ""
-        cause = building_task or first_cause(map(controller.writes, sources))
-        return Unknown(f"a file on the controller after '{cause}'") if cause else None
+        """Return an `Unknown` if only the apply can tell what the item finds at `source_paths`; otherwise None."""
+        action = traits_of(self._item.task.resolved_action)
+        # A command that counts as a change, such as `make`, often builds the file that is copied.
+        may_be_built = action.name in ("copy", "unarchive") and self.files.has_changes
+        writer = (self.files.writer_of if may_be_built else self.files.writer_of_sources)(self.source_paths)
+        return Unknown(f"a file on the controller after '{writer.task}'") if writer else None
 
 
 async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unknown | None]:

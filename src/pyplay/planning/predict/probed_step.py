@@ -105,8 +105,9 @@ def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
     """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
     probe, recorder = draft.probe, draft.recorder
     outdates_own_answer = probe.unsure  # as `apt` does with `update_cache`
+    stale_source = probe.stale_source()  # an earlier task may write its `src` on the controller
     if probe.unknown_content is None:
-        probe.unknown_content = probe.stale_source()  # an earlier task may write its `src` on the controller
+        probe.unknown_content = stale_source
     if probe.unknown_content is not None:
         recorder.map_resources(without_known_content)
     probe.outlook = probe.in_turn(recorder.resources) if cause else InTurn(tuple(recorder.resources))

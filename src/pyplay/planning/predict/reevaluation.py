@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
+from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear, restarts
 from pyplay.planning.predict.probes import has_new_source
 from pyplay.planning.record.conditions import truth_of
@@ -110,9 +110,7 @@ class Reevaluation:
     def _may_get_work(self) -> bool:
         """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
         step, expected = self._step, self._probe.forecast.expected
-        # `_source` is the file on the controller from which a call takes its content.
-        sources = (str(call.args["_source"]) for call in step.calls if call.args.get("_source"))
-        if step.replacement or any(map(self._probe.journal.forecast(CONTROLLER).writes, sources)):
+        if step.replacement or self._probe.has_outdated_source():
             return True
         return self._probe.outlook.is_open or any(has_new_source(each, expected) for each in step.resources)
 
@@ -171,7 +169,7 @@ class Reevaluation:
             if assumptions.call(truth_of, templar, conditions, "that") is True:
                 return Preview(success, changes=False)
         if name == "include_vars" and self._answer is not None:
-            return Preview(self._answer, changes=False)
+            return Preview(self._answer, changes=False, is_outdated=self._probe.has_outdated_source())
         return Preview()
 
 

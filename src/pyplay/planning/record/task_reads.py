@@ -29,13 +29,14 @@ from pyplay.tasks.task_run import NO_GATE
 from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Iterator
 
     from pyplay.contract.messages import Round, TaskResult
     from pyplay.playbook.model import Task
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.run_mode import RunnableTask
     from pyplay.tasks.task_run import TaskGate
+    from pyplay.templating.read_hook import Call
 
 T = TypeVar("T")
 
@@ -57,9 +58,9 @@ class ReadLoggingMode(RunMode):
     def __init__(self, mode: RunMode) -> None:
         self._mode = mode
 
-    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
-        """Return the lookups of the inner mode."""
-        return self._mode.lookups(lookups)
+    def read(self, call: Call, compute: Callable[[], Any]) -> Any:
+        """Pass `call` on to the inner mode."""
+        return self._mode.read(call, compute)
 
     def begin(self, work: Round) -> None:
         """Pass `work` on to the inner mode."""

@@ -41,7 +41,7 @@ from pyplay.planning.snapshot.replay_keys import (
 )
 from pyplay.shipping.search import builtin_directory
 from pyplay.source import inputs
-from pyplay.templating.compiler.replayed import PLUGIN_CALL
+from pyplay.templating.read_hook import PLUGIN_CALL
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -140,7 +140,10 @@ class SnapshotView(inputs.InputView, ABC):
 
         pyplay's own files are always read from disk.
         """
-        record = None if f"{path}/".startswith(self._installation) else self._of_path(kind, path, function)
+        if f"{path}/".startswith(self._installation):
+            return function(path)
+        inputs.note_path(path, is_listed=kind == LISTING)
+        record = self._of_path(kind, path, function)
         if isinstance(record, Failure):
             raise OSError(record.errno, os.strerror(record.errno), path)
         if record is None:

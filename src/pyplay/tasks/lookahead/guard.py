@@ -12,10 +12,10 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.source.blocking import AHEAD, NotAhead, refuse_ahead
-from pyplay.templating.scope import ScopeWrapper
+from pyplay.variables.read_watch import ALL_NAMES, watched
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Coroutine, Generator, Iterable
+    from collections.abc import Container, Coroutine, Generator
 
     from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
@@ -75,31 +75,12 @@ def with_guarded_names(base: Templar, names: Container[str]) -> Templar:
 
     `names` are the variables that unfinished earlier items will set.
     """
-    return type(base)(
-        base.environment,
-        _WatchedScope(base.scope, names),
-        search_path=base.search_path,
-        basedir=base.basedir,
-        subdir=base.subdir,
-    )
 
-
-class _WatchedScope(ScopeWrapper):
-    """A scope that raises NotAhead if one of `names` is read by code that is running ahead."""
-
-    __slots__ = ("_names",)
-
-    def __init__(self, base: Scope, names: Container[str]) -> None:
-        super().__init__(base)
-        self._names = names
-
-    def get(self, name: str, /) -> Any:
-        """Return the raw value of `name`, or MISSING."""
-        if name in self._names:
+    def listen(scope: Scope, name: str, _raw: Any) -> None:
+        # `hostvars` does not show the results of a loop before its end.
+        if scope is base.scope and (name in names or name == ALL_NAMES):
             refuse_ahead()
-        return self.base.get(name)
 
-    def names(self) -> Iterable[str]:
-        """Return all names. This counts as reading the guarded names."""
-        refuse_ahead()
-        return self.base.names()
+    guarded = watched(base, listen)
+    guarded.notices = []  # they are dropped if the item is
+    return guarded

@@ -23,12 +23,12 @@ from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.source.read_log import note_fields, unlogged
 from pyplay.templating import field_reads
 from pyplay.templating.atoms import ATOMS
-from pyplay.templating.compiler.replayed import make_replayable
+from pyplay.templating.effects import effects_of
 from pyplay.templating.guarded import Guard
 from pyplay.templating.identity import identified
-from pyplay.templating.marks import READS_CLOCK, is_builtin_function, is_lazy
-from pyplay.templating.noted_reads import noting_state
+from pyplay.templating.marks import is_builtin_function, is_lazy
 from pyplay.templating.plugin_calls import call_plugin
+from pyplay.templating.read_hook import Reader, hooked
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, cache_for, plain, plain_keeping_trust, undefined_member
 from pyplay.templating.vault_values import Undecryptable
@@ -155,7 +155,7 @@ def wrap_function(
     )
     is_plugin = not is_builtin_function(function)
     run = functools.partial(call_plugin, _compute, function) if is_plugin else function
-    hands_fields_on = kind == "filter" and name in field_reads.FILTERS
+    hands_fields_on = effects_of(name, function).passes_fields
 
     def derive_secrets(args: tuple[Any, ...], kwargs: dict[str, Any], result: Any) -> None:
         if secrets and (derives_secrets or (kind == "filter" and _splits_text(name, args, secrets))):
@@ -297,19 +297,6 @@ def _prepare_trusted(arg: Any) -> Any:
     return plain_keeping_trust(_require_defined(arg))
 
 
-def report_clock_reads(function: Function, on_clock_read: Callable[[], object]) -> Function:
-    """If `function` reads the clock, wrap it so that it calls `on_clock_read` first."""
-    if not getattr(function, READS_CLOCK, False):
-        return function
-
-    @functools.wraps(function)
-    def call(*args: Any, **kwargs: Any) -> Any:
-        on_clock_read()
-        return function(*args, **kwargs)
-
-    return call
-
-
 class CallTable(dict[str, Any]):
     """The dict that Jinja uses as `environment.filters` or `environment.tests`. It wraps each function on first use.
 
@@ -327,7 +314,7 @@ class CallTable(dict[str, Any]):
         fallback: Mapping[str, Any],
         find_short_name: ShortNameFinder | None = None,
         *,
-        on_clock_read: Callable[[], object],
+        reader: Reader,
         secrets: SecretTexts,
         tolerate: Tolerate,
         is_legacy: bool,
@@ -335,7 +322,7 @@ class CallTable(dict[str, Any]):
         super().__init__()
         self._is_legacy = is_legacy
         self._secrets, self._tolerate = secrets, tolerate
-        self._on_clock_read = on_clock_read
+        self._reader = reader
         self._kind, self._functions, self._fallback, self._find_short_name = kind, functions, fallback, find_short_name
 
     def __missing__(self, name: str) -> Function:
@@ -344,10 +331,7 @@ class CallTable(dict[str, Any]):
             raise KeyError(name)
         if any(function is vars(jinja_filters)["FILTERS"][ordering] for ordering in ("max", "min", "sort")):
             function = _require_attribute(function)
-        if not view().is_live and not is_builtin_function(function):
-            # only plans and applies need it
-            function = make_replayable(name, function)
-        function = noting_state(self._kind, name, report_clock_reads(function, self._on_clock_read))
+        function = hooked(self._kind, name, function, self._reader)
         # Up to ansible-core 2.18, plugins got real dicts. A plan knows a recorded call by its whole arguments.
         renders_all = self._is_legacy or not view().is_live or self.needs_whole_arguments
         short = name.rpartition(".")[2]

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import Undefined, pass_environment
 
+from pyplay.templating.effects import effects, pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import as_list, is_listlike, is_mapping, raise_undefined, short_repr, type_name
 from pyplay.templating.result_size import check_combinations
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 _NULLS = (None, "None", "null")
 
 
+@effects(passes_fields=True, merges=True)
 def dict2items(value: Any, key_name: str = "key", value_name: str = "value") -> list[dict[str, Any]]:
     """Return a mapping as a list of `{key: …, value: …}`, for loops; the two names can be chosen."""
     if not is_mapping(value):
@@ -27,6 +29,7 @@ def dict2items(value: Any, key_name: str = "key", value_name: str = "value") -> 
     return [{key_name: key, value_name: item} for key, item in value.items()]
 
 
+@pure
 def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> dict[Any, Any]:
     """Convert a list of `{key: …, value: …}` to a mapping; the reverse of dict2items."""
     if not is_listlike(value):
@@ -47,6 +50,7 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
     return result
 
 
+@effects(passes_fields=True)
 def flatten(value: Any, levels: int | None = None, skip_nulls: Any = True) -> list[Any]:  # noqa: FBT002
     """Flatten nested lists, down to `levels` (default: all); `skip_nulls` drops null items."""
     return list(_iter_flat(as_list(value), levels, skip_nulls=bool(skip_nulls)))
@@ -62,6 +66,7 @@ def _iter_flat(items: Any, levels: int | None, *, skip_nulls: bool) -> Iterator[
             yield item
 
 
+@effects(passes_fields=True)
 def subelements(value: Any, subelement: Any, skip_missing: Any = False) -> list[tuple[Any, Any]]:  # noqa: FBT002
     """Pair each mapping in a list (or mapping) with each item of its list at `subelement`.
 
@@ -100,6 +105,7 @@ def _children(item: Any, path: list[Any], *, skip_missing: bool) -> list[Any]:
     return member  # type: ignore[no-any-return]
 
 
+@pure
 @pass_environment
 def extract(environment: Environment, item: Any, container: Any, morekeys: Any = None) -> Any:
     """Return the value at the key or index `item` of `container`, then follow `morekeys`. For use with map."""
@@ -116,6 +122,7 @@ def extract(environment: Environment, item: Any, container: Any, morekeys: Any =
     return value
 
 
+@pure
 def split(value: Any, sep: str | None = None, maxsplit: int = -1) -> list[str]:
     """Split a string on `sep` (default: any white space), at most `maxsplit` times."""
     if not isinstance(value, str):
@@ -129,6 +136,7 @@ def split(value: Any, sep: str | None = None, maxsplit: int = -1) -> list[str]:
         raise FilterError("the separator is empty", help="use `text | list` to get the characters") from error
 
 
+@effects(passes_fields=True)
 def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
     """Return tuples of the first items, the second items, … of all lists; `strict` fails if lengths differ."""
     try:
@@ -139,11 +147,13 @@ def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
         ) from error
 
 
+@pure
 def zip_longest(*lists: Any, fillvalue: Any = None) -> list[tuple[Any, ...]]:
     """Return tuples of the first items, the second items, … of all lists; gaps are filled with `fillvalue`."""
     return list(itertools.zip_longest(*(as_list(each) for each in lists), fillvalue=fillvalue))
 
 
+@effects(passes_fields=True)
 def product(*lists: Any, repeat: int = 1) -> list[tuple[Any, ...]]:
     """Return all tuples with one item of each list; `repeat` takes the lists several times."""
     factors = [as_list(each) for each in lists]
@@ -151,6 +161,7 @@ def product(*lists: Any, repeat: int = 1) -> list[tuple[Any, ...]]:
     return list(itertools.product(*factors, repeat=repeat))
 
 
+@pure
 def combinations(value: Any, set_size: int) -> list[tuple[Any, ...]]:
     """Return all combinations of `set_size` items of a list, in order and without repeats."""
     items = as_list(value)
@@ -158,6 +169,7 @@ def combinations(value: Any, set_size: int) -> list[tuple[Any, ...]]:
     return list(itertools.combinations(items, set_size))
 
 
+@pure
 def permutations(value: Any, list_size: int | None = None) -> list[tuple[Any, ...]]:
     """Return all permutations of the items of a list, or of any `list_size` of them."""
     items = as_list(value)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr, type_name
 
@@ -27,6 +28,7 @@ _STYLES = {
 }
 
 
+@pure
 def comment(  # noqa: PLR0917  # the documented options may be given by position
     text: Any,
     style: str = "plain",

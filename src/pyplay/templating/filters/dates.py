@@ -8,12 +8,12 @@ from datetime import UTC, datetime
 from typing import Any
 
 from pyplay.source import inputs
+from pyplay.templating.effects import Reads, effects, pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr, type_name
-from pyplay.templating.marks import reads_clock
 
 
-@reads_clock
+@effects(Reads.CLOCK)
 def strftime(string_format: Any, second: Any = None, utc: Any = False) -> str:  # noqa: FBT002
     """Format a time with a pattern such as `%Y-%m-%d`.
 
@@ -41,6 +41,7 @@ def _offset(moment: datetime) -> str:
     return f"{text[:3]}:{text[3:]}"
 
 
+@pure
 def to_datetime(value: Any, format: str = "%Y-%m-%d %H:%M:%S") -> datetime:  # noqa: A002  # the documented name
     """Parse a string with `format` into a datetime, whose parts can be read and which can be subtracted."""
     if not isinstance(value, str):

@@ -10,6 +10,7 @@ import uuid
 from typing import Any
 from urllib.parse import SplitResult, unquote_plus, urlsplit
 
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr
 
@@ -19,12 +20,14 @@ UUID_NAMESPACE = "361E6D51-FAEC-444A-9079-341386DA8E2E"
 _URL_PARTS = ("fragment", "hostname", "netloc", "password", "path", "port", "query", "scheme", "username")
 
 
+@pure
 def b64encode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str:  # noqa: FBT001, FBT002  # as documented
     """Return `value` as Base64. `encoding` is how text becomes bytes; `urlsafe` uses - and _ instead of + and /."""
     data = str(value).encode(_check_encoding(encoding), "surrogateescape")
     return (base64.urlsafe_b64encode(data) if urlsafe else base64.b64encode(data)).decode("ascii")
 
 
+@pure
 def b64decode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str:  # noqa: FBT001, FBT002
     """Decode the Base64 in `value`; undecodable bytes are preserved as surrogates."""
     try:
@@ -46,11 +49,13 @@ def _check_encoding(encoding: str) -> str:
     return encoding
 
 
+@pure
 def urldecode(value: Any) -> str:
     """Decode the percent-encoded `value`; + becomes a space."""
     return unquote_plus(str(value))
 
 
+@pure
 def split_url(value: Any, query: str = "") -> Any:
     """Return the parts of a URL as a mapping, or the one part that `query` names (None if it is absent)."""
     parts = urlsplit(str(value))
@@ -68,11 +73,13 @@ def _url_part(parts: SplitResult, name: str) -> Any:
         raise FilterError(f"{error}") from error
 
 
+@pure
 def quote(value: Any) -> str:
     """Quote `value` as one shell argument; None becomes an empty argument."""
     return shlex.quote("" if value is None else str(value))
 
 
+@pure
 def to_uuid(value: Any, namespace: Any = UUID_NAMESPACE) -> str:
     """Return the version 5 UUID of a text; the same text and `namespace` always give the same one (RFC 9562 §5.5)."""
     try:
@@ -82,6 +89,7 @@ def to_uuid(value: Any, namespace: Any = UUID_NAMESPACE) -> str:
     return str(uuid.uuid5(space, str(value)))
 
 
+@pure
 def digest(value: Any, hashtype: str = "sha1") -> str:
     """Return the hexadecimal digest of a text by the algorithm `hashtype` (any that Python's hashlib has)."""
     try:
@@ -95,11 +103,13 @@ def digest(value: Any, hashtype: str = "sha1") -> str:
     return state.hexdigest()
 
 
+@pure
 def md5(value: Any) -> str:
     """Return the MD5 digest of a text: for telling contents apart, not for secrets."""
     return digest(value, "md5")
 
 
+@pure
 def sha1(value: Any) -> str:
     """Return the SHA-1 digest of a text. Also known as `checksum`, as reported by copy, stat and template."""
     return digest(value, "sha1")

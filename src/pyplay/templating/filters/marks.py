@@ -10,12 +10,14 @@ import ast
 from typing import Any
 
 from pyplay.source.text import Trusted
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr
 from pyplay.templating.marks import lazy
 from pyplay.templating.tests.marks import KINDS, tagged_with
 
 
+@pure
 @lazy
 def origin(value: Any) -> str | None:
     """Return where a value was written, as file:line:column; None if that is not known."""
@@ -23,11 +25,13 @@ def origin(value: Any) -> str | None:
     return None if place is None else str(place)
 
 
+@pure
 def apply_trust(value: Any) -> Any:
     """Mark text as user-written, so that templates in it are rendered when it is next used."""
     return Trusted(value) if isinstance(value, str) and not isinstance(value, Trusted) else value
 
 
+@pure
 def python_literal_eval(value: Any) -> Any:
     """Parse a Python literal; non-strings are returned unchanged. Raises FilterError."""
     if not isinstance(value, str):
@@ -38,6 +42,7 @@ def python_literal_eval(value: Any) -> Any:
         raise FilterError(f"{short_repr(value)} is not a Python literal") from error
 
 
+@pure
 @lazy
 def tag_names(value: Any) -> list[str]:
     """Return the names of a value's tags."""

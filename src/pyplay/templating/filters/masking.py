@@ -8,6 +8,7 @@ from jinja2 import pass_environment
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.text import origin_of
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import type_name
 from pyplay.templating.secrecy.forms import MIN_LENGTH
@@ -15,6 +16,7 @@ from pyplay.templating.secrecy.forms import MIN_LENGTH
 _ACTIONS = ("error", "warn", "ignore")
 
 
+@pure
 @pass_environment
 def register_secret(environment: Any, secret: Any, *, validation_action: str = "error") -> Any:
     """Return a string unchanged, and mask it in all output from now on.
@@ -43,6 +45,7 @@ def register_secret(environment: Any, secret: Any, *, validation_action: str = "
     return secret
 
 
+@pure
 @pass_environment
 def mask_secrets(environment: Any, value: Any, mask_placeholder: str = "$REDACTED$") -> str:
     """Return a string with each secret replaced by `mask_placeholder`.

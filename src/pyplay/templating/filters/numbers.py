@@ -6,6 +6,7 @@ import math
 import re
 from typing import Any
 
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr
 
@@ -16,6 +17,7 @@ _NAMES = dict(zip("YZEPTGMKB", ("yotta", "zetta", "exa", "peta", "tera", "giga",
 _SIZE = re.compile(r"(\d+(?:\.\d+)?|\.\d+)\s*([A-Za-z]+)?", re.ASCII)
 
 
+@pure
 def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> str:  # noqa: FBT002
     """Return a number of bytes as text, such as `1.43 MB`.
 
@@ -35,6 +37,7 @@ def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> s
     return f"{size / factor:.2f} {letter}{'b' if isbits else 'B'}"
 
 
+@pure
 def human_to_bytes(size: Any, default_unit: str | None = None, isbits: Any = False) -> int:  # noqa: FBT002
     """Return the number of bytes that a text such as `10K`, `1.5 GB` or `1 megabyte` means (powers of 1024).
 
@@ -64,6 +67,7 @@ def _factor(unit: str, size: Any, *, bits: bool) -> int:
     )
 
 
+@pure
 def log(value: Any, base: Any = math.e) -> float:
     """Return the logarithm of a number to `base`, which defaults to e."""
     try:
@@ -72,6 +76,7 @@ def log(value: Any, base: Any = math.e) -> float:
         raise _filter_error(error, value) from error
 
 
+@pure
 def power(value: Any, exponent: Any) -> float:
     """Return a number raised to `exponent`."""
     try:
@@ -80,6 +85,7 @@ def power(value: Any, exponent: Any) -> float:
         raise _filter_error(error, value) from error
 
 
+@pure
 def root(value: Any, base: Any = 2) -> float:
     """Return the square root of a number, or its n-th root if `base` is n."""
     try:

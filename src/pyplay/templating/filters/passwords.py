@@ -9,6 +9,7 @@ from typing import Any, cast
 
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 
@@ -43,6 +44,7 @@ SCHEMES = {
 ALIASES = {"blowfish": "bcrypt", "sha512_crypt": "sha512", "sha256_crypt": "sha256", "md5_crypt": "md5"}
 
 
+@effects(Reads.SALT)
 def password_hash(  # noqa: PLR0917  # options may be given by position, as in ansible-core
     value: Any,
     hashtype: str = "sha512",

@@ -7,6 +7,7 @@ from random import Random
 from typing import Any
 
 from pyplay.source import inputs
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_lazy_sequence, type_name
 
@@ -15,6 +16,7 @@ def _source(seed: Any, size: Any) -> Random:
     return inputs.random_source("random", size) if seed is None else Random(seed)  # noqa: S311  # a seed is for repeatable plays
 
 
+@effects(Reads.RANDOM)
 def random(end: Any, start: int | None = None, step: int | None = None, seed: Any = None) -> Any:
     """Return a random item of a list. Given a number, return a random integer below it.
 
@@ -39,6 +41,7 @@ def _items(value: Any) -> Sequence[Any]:
     return value  # type: ignore[return-value]
 
 
+@effects(Reads.RANDOM)
 def shuffle(value: Any, seed: Any = None) -> Any:
     """Return the items of a list in random order; other values are returned unchanged."""
     try:

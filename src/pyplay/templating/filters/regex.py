@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.matching import run_pattern
 from pyplay.templating.filters.plain import short_repr, type_name
@@ -26,6 +27,7 @@ def compile_pattern(pattern: Any, *, ignorecase: Any = False, multiline: Any = F
         raise FilterError(f"regular expression {short_repr(pattern)}: {error}") from error
 
 
+@pure
 def regex_replace(  # noqa: PLR0917  # the options may be given by position
     value: Any = "",
     pattern: Any = "",
@@ -53,11 +55,13 @@ def regex_replace(  # noqa: PLR0917  # the options may be given by position
     return result
 
 
+@pure
 def regex_findall(value: Any, regex: Any, multiline: Any = False, ignorecase: Any = False) -> list[Any]:  # noqa: FBT002
     """Return all matches of `regex`: strings, or tuples if it has several groups."""
     return run_pattern(compile_pattern(regex, ignorecase=ignorecase, multiline=multiline), "findall", str(value))
 
 
+@pure
 def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, ignorecase: Any = False) -> Any:
     r"""Return the first match of `regex`, or None.
 
@@ -87,6 +91,7 @@ def _group(argument: Any) -> int | str:
     raise FilterError(f"{short_repr(argument)} is not a group reference", help=r"write '\1' or '\g<name>'")
 
 
+@pure
 def regex_escape(value: Any, re_type: str = "python") -> str:
     """Escape a string for use in a regular expression of `re_type`: python, posix_basic or posix_extended."""
     if re_type == "python":

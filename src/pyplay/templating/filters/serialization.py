@@ -11,6 +11,7 @@ import yaml
 from jinja2 import Undefined, pass_environment
 
 from pyplay.inventory.trust import plain
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.aliases import BoundedLoader, check_aliases
 from pyplay.templating.filters.bounds import check_bounds, check_json_size, check_yaml_size, require_thread_if_large
 from pyplay.templating.filters.errors import FilterError
@@ -51,6 +52,7 @@ def _json_default(value: Any) -> Any:
     raise FilterError(f"cannot convert a value of type {type_name(value)} to JSON: {short_repr(value)}")
 
 
+@pure
 def to_json(
     value: Any,
     profile: Any = None,
@@ -110,6 +112,7 @@ def _text_key(key: Any) -> Any:
     return json.dumps(key) if isinstance(key, (bool, int, float)) or key is None else key
 
 
+@pure
 def to_nice_json(value: Any, indent: int | str | None = 4, sort_keys: Any = True, **options: Any) -> str:  # noqa: FBT002
     """Return a value as JSON in readable form: indented, keys sorted.
 
@@ -119,6 +122,7 @@ def to_nice_json(value: Any, indent: int | str | None = 4, sort_keys: Any = True
     return to_json(value, indent=indent, sort_keys=sort_keys, **options)
 
 
+@pure
 def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
     """Parse a JSON string; `options` are passed to Python's json.loads.
 
@@ -179,6 +183,7 @@ def _lower(text: str) -> str:
     return text[:1].lower() + text[1:]
 
 
+@pure
 def to_yaml(
     value: Any,
     *_: Any,
@@ -228,11 +233,13 @@ _YAML_OPTIONS = frozenset(
 )
 
 
+@pure
 def to_nice_yaml(value: Any, indent: int = 4, default_flow_style: Any = False, **options: Any) -> str:  # noqa: FBT002
     """Return a value as YAML in readable form: one item per line, indented by 4. Takes the options of to_yaml."""
     return to_yaml(value, indent=indent, default_flow_style=default_flow_style, **options)
 
 
+@pure
 @pass_environment
 def from_yaml(environment: Any, value: Any) -> Any:
     """Parse a YAML string. Other values are returned unchanged, which is deprecated."""
@@ -242,6 +249,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
     return _load_yaml(value, lambda text: yaml.load(text, Loader=BoundedLoader))  # noqa: S506  # a safe loader
 
 
+@pure
 def from_yaml_all(value: Any) -> Any:
     """Parse a YAML string into a list of documents. None becomes an empty list; other values are unchanged."""
     if value is None:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from jinja2 import pass_environment
 from jinja2.filters import make_attrgetter
 
+from pyplay.templating.effects import effects, pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import as_list, freeze, short_repr
 
@@ -28,6 +29,7 @@ def _by_key(items: list[Any]) -> dict[Any, Any]:
     return unique_items
 
 
+@effects(passes_fields=True, merges=True)
 @pass_environment
 def unique(environment: Environment, value: Any, case_sensitive: Any = None, attribute: Any = None) -> list[Any]:
     """Return the items of a list without duplicates. Strings are compared ignoring case, unless `case_sensitive`.
@@ -48,28 +50,33 @@ def unique(environment: Environment, value: Any, case_sensitive: Any = None, att
     return list(unique_items.values())
 
 
+@effects(passes_fields=True, merges=True)
 def union(first: Any, second: Any) -> list[Any]:
     """Return the items of both lists, each once."""
     return list(_by_key([*as_list(first), *as_list(second)]).values())
 
 
+@pure
 def intersect(first: Any, second: Any) -> list[Any]:
     """Return the items that both lists have, each once."""
     other = _by_key(as_list(second))
     return [item for key, item in _by_key(as_list(first)).items() if key in other]
 
 
+@pure
 def difference(first: Any, second: Any) -> list[Any]:
     """Return the items of the first list that are not in the second, each once."""
     other = _by_key(as_list(second))
     return [item for key, item in _by_key(as_list(first)).items() if key not in other]
 
 
+@pure
 def symmetric_difference(first: Any, second: Any) -> list[Any]:
     """Return the items that only one of the lists has, each once."""
     return [*difference(first, second), *difference(second, first)]
 
 
+@pure
 def rekey_on_member(value: Any, key: str, duplicates: str = "error") -> dict[Any, Any]:
     """Convert a list (or mapping) of mappings to a mapping keyed by each one's value for `key`.
 

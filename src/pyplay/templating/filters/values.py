@@ -6,6 +6,7 @@ from typing import Any
 
 from jinja2 import Undefined, pass_environment
 
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import note_deprecated, raise_undefined, short_repr, type_name
 from pyplay.templating.marks import lazy
@@ -14,6 +15,7 @@ _YES = (True, "yes", "on", "true", "1")
 _NO = (False, "no", "off", "false", "0")
 
 
+@pure
 @pass_environment
 def to_bool(environment: Any, value: Any) -> bool:
     """Whether a value means yes: True, 1, or the words yes, on, true, 1 in any case. All else is no.
@@ -28,6 +30,7 @@ def to_bool(environment: Any, value: Any) -> bool:
     return False
 
 
+@pure
 @lazy
 def ternary(value: Any, true_val: Any, false_val: Any, none_val: Any = None) -> Any:
     """Return `true_val` if a value is true, else `false_val`.
@@ -44,6 +47,7 @@ def ternary(value: Any, true_val: Any, false_val: Any, none_val: Any = None) -> 
     return chosen
 
 
+@pure
 @lazy
 def mandatory(value: Any, msg: Any = None) -> Any:
     """Return the value, or fail with the message `msg` if it is undefined."""
@@ -55,6 +59,7 @@ def mandatory(value: Any, msg: Any = None) -> Any:
     raise FilterError(f"Mandatory variable {name!r} is not defined" if name else "Mandatory variable is not defined")
 
 
+@pure
 @lazy
 def type_debug(value: Any) -> str:
     """Return the name of a value's type: `str`, `int`, `list`, `NoneType` and the like."""

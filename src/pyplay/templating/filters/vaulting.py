@@ -9,6 +9,7 @@ from jinja2 import Undefined, pass_environment
 from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.source import inputs
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, decrypt, encrypt, is_vault_text
+from pyplay.templating.effects import Reads, effects, pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, type_name
 from pyplay.templating.marks import lazy
@@ -17,6 +18,7 @@ from pyplay.templating.vault_values import Undecryptable
 _LABEL = "filter_default"
 
 
+@effects(Reads.SALT)
 @pass_environment
 def vault(  # noqa: PLR0917  # Ansible's parameters
     environment: Any,
@@ -47,6 +49,7 @@ def vault(  # noqa: PLR0917  # Ansible's parameters
     return VaultText(text, None, VaultSecrets((VaultSecret(label, password),))) if wrap_object else text
 
 
+@pure
 @lazy
 @pass_environment
 def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -> str:

@@ -11,6 +11,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import inputs
 from pyplay.source.prefixes import CORE_PREFIXES
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.lookup_call import find_lookup
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, warn_unknown
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
 
 
+@effects(Reads.ENVIRONMENT, is_direct=True)
 def config(
     terms: Any,
     call: LookupCall,

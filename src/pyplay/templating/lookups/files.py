@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source import inputs
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 from pyplay.templating.globs import matching_files
 from pyplay.templating.lookups.base import LookupFailed
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
 
 
+@effects(Reads.FILES, logs_reads=True)
 def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = True, **unknown: Any) -> list[str]:
     """Return the contents of files, searched in `files/`; vault files are decrypted.
 
@@ -44,6 +46,7 @@ def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = 
     return texts
 
 
+@effects(Reads.FILES, logs_reads=True)
 def unvault(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the contents of files, unstripped, decrypting vault files."""
     warn_unknown(unknown, "unvault", call)
@@ -53,6 +56,7 @@ def unvault(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     ]
 
 
+@effects(Reads.FILES, logs_reads=True)
 def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the files, not directories, that match shell patterns, sorted. A pattern is tried in `files/` first.
 
@@ -99,6 +103,7 @@ class _Search:
         self.names += _join_paths(names, self.paths)
 
 
+@effects(Reads.SOURCES, logs_reads=True)
 def first_found(
     terms: Any, call: LookupCall, /, *, files: Any = None, paths: Any = None, skip: Any = False, **unknown: Any
 ) -> list[str]:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.source import inputs
 from pyplay.source.splitter import split_args, unquote
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters import passwords
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, short_repr
@@ -71,6 +72,7 @@ def _split_field(line: str, mark: str) -> tuple[str, str | None]:
     return (head, tail) if separator and " " not in tail else (line, None)
 
 
+@effects(Reads.FILES, is_direct=True, acts=True)
 def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     """Return the password stored in a file, generating it if the file is missing; `/dev/null` stores nothing.
 
@@ -105,6 +107,7 @@ def _get_password(path: str, spec: PasswordSpec, call: LookupCall) -> str:
     if path == _NULL_PATH:
         stored = _add_hash_parameters(StoredPassword(make_password(spec)), spec)
     else:
+        inputs.note_path(path)
         os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
         with _open_locked(path) as fd:
             stored = _load_or_create(fd, spec)

@@ -6,6 +6,7 @@ import subprocess
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import inputs
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.plain import short_repr
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, text, warn_unknown
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
 
 
+@effects(Reads.ENVIRONMENT, logs_reads=True)
 @lazy
 def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -> list[Any]:
     """Return environment variables of the controller.
@@ -35,12 +37,14 @@ def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -
     return values
 
 
+@effects(Reads.ANYTHING, is_direct=True, acts=True)
 def pipe(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the output of shell commands on the controller, without trailing white space. They must succeed."""
     warn_unknown(unknown, "pipe", call)
     return [_output(text(term, "pipe", "a command"), call, "pipe").rstrip() for term in as_terms(terms)]
 
 
+@effects(Reads.ANYTHING, is_direct=True, acts=True)
 def lines(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the output lines of shell commands on the controller. They must succeed."""
     warn_unknown(unknown, "lines", call)

@@ -37,17 +37,6 @@ LOOKUPS = LateFunctions(
 )
 """Lookup functions; their docstrings are the documentation that `pyplay doc` prints."""
 
-REPEATABLE = frozenset(LOOKUPS) - {"config", "lines", "password", "pipe", "url"}
-"""Lookups that read their inputs only through `source.inputs`, so an apply can simply run them again.
-
-For all other lookups, a plan records the result.
-"""
-
-REARRANGING = frozenset(
-    {"dict", "indexed_items", "items", "list", "nested", "random_choice", "subelements", "together", "vars"}
-)
-"""Lookups that pass values on unchanged. For any other lookup, a secret argument makes the result secret, too."""
-
 _PRODUCTS = ("vault", "keyring", "bitwarden", "conjur", "cyberark", "sops", "keeper")
 _SECRET_STORES = frozenset({
     "akeyless", "aws_ssm", "chef_databag", "doppler", "dsv", "gcp_parameter_manager", "infisical", "openbao",

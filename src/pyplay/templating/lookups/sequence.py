@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.templating.effects import pure
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, integer, split_term, text, warn_unknown
 
@@ -37,6 +38,7 @@ class SequenceSpec:
     format: str = "%d"
 
 
+@pure
 def sequence(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     """Return numbers as texts, from `start` (1) to `end`, or `count` of them.
 

@@ -13,6 +13,7 @@ from pyplay.diagnostics.encodings import encoding_of
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.decoding import BOM, decode, stray_bytes
 from pyplay.source.splitter import unquote
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, check_known, integer, split_term, text, warn_unknown
@@ -30,6 +31,7 @@ _INI_OPTIONS: dict[str, Any] = {
 _PROPERTIES = "java_properties"
 
 
+@effects(Reads.FILES, logs_reads=True)
 def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     """Return, for each key, the value in column `col` (1) of the first row that has the key in column `keycol` (0).
 
@@ -111,6 +113,7 @@ def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
     return contents
 
 
+@effects(Reads.FILES, logs_reads=True)
 def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     """Return the values of keys in an ini file, or `default` for keys that are missing.
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.file_variables import file_variables
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, text, warn_unknown
@@ -22,6 +23,7 @@ _DELIMITER_OPTIONS = (
 )
 
 
+@effects(Reads.SOURCES, logs_reads=True)
 def template(
     terms: Any, call: LookupCall, /, *, template_vars: Any = None, trim_blocks: Any = True, **options: Any
 ) -> list[Any]:

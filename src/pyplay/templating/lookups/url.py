@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.config.ini import read_ini
 from pyplay.remote.module_utils.no_log import logins_in
 from pyplay.templating.context import option_variable
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, items, number, text, warn_unknown
@@ -27,6 +28,7 @@ _CONVERTERS = {
 }  # fmt: skip
 
 
+@effects(Reads.SERVER, is_direct=True, acts=True)
 def url(terms: Any, call: LookupCall, /, *, split_lines: Any = True, **options: Any) -> list[str]:
     """Return the content of URLs as lines, or, with `split_lines=false`, each as one text.
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import read_log
 from pyplay.source.text import Trusted
+from pyplay.templating.effects import Reads, effects
 from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, text, warn_unknown
@@ -17,6 +19,7 @@ if TYPE_CHECKING:
 _NOTHING = object()
 
 
+@effects(Reads.VARIABLES)
 def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the names of the variables that match a regular expression."""
     warn_unknown(unknown, "varnames", call)
@@ -32,6 +35,7 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     return [Trusted(name) if name.isidentifier() and not scope.is_fact(name) else name for name in matching]
 
 
+@effects(Reads.VARIABLES, logs_reads=True, passes_values=True)
 def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown: Any) -> list[Any]:
     """Return the values of variables by name.
 
@@ -74,8 +78,10 @@ def _default(name: str, value: Any, default: Any) -> Any:
     )
 
 
+@effects(Reads.INVENTORY, logs_reads=True)
 def inventory_hostnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the names of the hosts that patterns match, in the order of the inventory."""
     warn_unknown(unknown, "inventory_hostnames", call)
+    read_log.note(read_log.VARIABLE, "hostvars", read_log.PRESENT)  # it depends on the inventory and `--limit` alike
     patterns = [text(term, "inventory_hostnames", "a pattern") for term in as_terms(terms)]
     return list(call.inventory_hostnames(",".join(patterns))) if patterns else []

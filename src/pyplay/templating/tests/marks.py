@@ -13,6 +13,7 @@ from jinja2 import Undefined
 from pyplay.source import inputs
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.vault import HEADER, Secret, VaultText
+from pyplay.templating.effects import Reads, effects, pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, short_repr
 from pyplay.templating.marks import lazy
@@ -26,6 +27,7 @@ KINDS: dict[str, tuple[type, ...]] = {
 """For each of ansible-core's tags, the pyplay types that count as having it."""
 
 
+@pure
 @lazy
 def tagged_with(value: Any, name: str) -> bool:
     """Whether a value has the tag `name`.
@@ -40,12 +42,14 @@ def tagged_with(value: Any, name: str) -> bool:
     return isinstance(value, kinds)
 
 
+@pure
 @lazy
 def tagged(value: Any) -> bool:
     """Whether a value has any tag."""
     return any(tagged_with(value, name) for name in KINDS)
 
 
+@pure
 @lazy
 def vault_encrypted(value: Any) -> bool:
     """Whether a value is encrypted (`!vault`) in the file that it comes from."""
@@ -54,6 +58,7 @@ def vault_encrypted(value: Any) -> bool:
     return isinstance(value, (VaultText, Undecryptable, DecryptedText)) or (isinstance(value, Secret) and value.literal)
 
 
+@effects(Reads.FILES)
 def vaulted_file(value: Any) -> bool:
     """Whether a file of the controller is encrypted as a whole."""
     try:

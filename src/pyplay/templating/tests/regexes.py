@@ -4,21 +4,25 @@ from __future__ import annotations
 
 from typing import Any
 
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.matching import run_pattern
 from pyplay.templating.filters.regex import compile_pattern
 
 
+@pure
 def match(value: Any, pattern: Any = "", ignorecase: Any = False, multiline: Any = False) -> bool:  # noqa: FBT002
     """Whether `pattern` matches at the start of a text."""
     return regex(value, pattern, ignorecase, multiline, "match")
 
 
+@pure
 def search(value: Any, pattern: Any = "", ignorecase: Any = False, multiline: Any = False) -> bool:  # noqa: FBT002
     """Whether `pattern` matches anywhere in a text."""
     return regex(value, pattern, ignorecase, multiline, "search")
 
 
+@pure
 def regex(
     value: Any,
     pattern: Any = "",

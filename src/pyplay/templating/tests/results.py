@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_mapping, type_name
 
@@ -20,16 +21,19 @@ def _result(value: Any) -> Mapping[str, Any]:
     return value
 
 
+@pure
 def failed(result: Any) -> bool:
     """Whether the task failed."""
     return bool(_result(result).get("failed", False))
 
 
+@pure
 def succeeded(result: Any) -> bool:
     """Whether the task did not fail; true for a skipped task."""
     return not failed(result)
 
 
+@pure
 def changed(result: Any) -> bool:
     """Whether the task, or any item of its loop, changed something."""
     values = _result(result)
@@ -41,31 +45,37 @@ def changed(result: Any) -> bool:
     return any(is_mapping(item) and bool(item.get("changed")) for item in items)  # type: ignore[misc]
 
 
+@pure
 def skipped(result: Any) -> bool:
     """Whether the task was skipped."""
     return bool(_result(result).get("skipped", False))
 
 
+@pure
 def unreachable(result: Any) -> bool:
     """Whether the host could not be reached."""
     return bool(_result(result).get("unreachable", False))
 
 
+@pure
 def reachable(result: Any) -> bool:
     """Whether the host could be reached."""
     return not unreachable(result)
 
 
+@pure
 def timedout(result: Any) -> bool:
     """Whether the task timed out."""
     return bool(_result(result).get("timedout", False))
 
 
+@pure
 def started(result: Any) -> bool:
     """Whether an async task has started; true for a task that is not async."""
     return bool(_result(result).get("started", True))
 
 
+@pure
 def finished(result: Any) -> bool:
     """Whether an async task has finished; true for a task that is not async."""
     return bool(_result(result).get("finished", True))

@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
+from pyplay.templating.effects import pure
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
     from urllib.parse import SplitResult
@@ -31,11 +33,13 @@ def _split(value: Any, schemes: Any) -> SplitResult | None:
     return parts if parts.scheme in allowed_schemes else None
 
 
+@pure
 def uri(value: Any, schemes: Sequence[str] | None = None) -> bool:
     """Whether a text is a valid URI, absolute or relative. If `schemes` is given, its scheme must be one of them."""
     return _split(value, schemes) is not None
 
 
+@pure
 def url(value: Any, schemes: Sequence[str] | None = None) -> bool:
     """Whether a text is a URL with a scheme and a host, or a `file:` path.
 
@@ -45,6 +49,7 @@ def url(value: Any, schemes: Sequence[str] | None = None) -> bool:
     return bool(parts and parts.scheme and (parts.netloc or (parts.scheme == "file" and parts.path)))
 
 
+@pure
 def urn(value: Any) -> bool:
     """Whether a text is a URN, `urn:namespace:name`."""
     return _split(value, ["urn"]) is not None

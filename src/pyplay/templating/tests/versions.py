@@ -7,6 +7,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.semver import sort_key
+from pyplay.templating.effects import pure
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr
 
@@ -23,6 +24,7 @@ OPERATORS: Mapping[str, Callable[[Any, Any], bool]] = {
 }
 
 
+@pure
 def version(
     value: Any, version: Any, operator: str = "eq", strict: Any = None, version_type: str | None = None
 ) -> bool:

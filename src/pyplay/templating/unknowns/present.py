@@ -77,6 +77,11 @@ def assume(present: Present) -> bool:
     return True
 
 
+def is_preview() -> bool:
+    """Whether the caller runs within `Assumptions.call`."""
+    return _ASSUMPTIONS.get() is not None
+
+
 def has_assumed() -> bool:
     """Whether the caller runs in a preview that has read a present value."""
     assumptions = _ASSUMPTIONS.get()

@@ -1,0 +1,107 @@
+"""Tell whether an earlier task may write the files that a later one reads on the controller.
+
+There are two degrees. If the plan *lists* a change to a file, its present content is outdated. But a command, or a
+`copy` after one, only *may* change it. The present content is then what the reader is expected to get.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
+from pyplay.planning.model.steps import CONTROLLER
+from pyplay.planning.snapshot.assumed_sources import assume_unchanged
+from pyplay.source import inputs
+from pyplay.templating.unknowns.present import Doubt
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from pyplay.planning.predict.forecast_log import ForecastLog
+
+LISTED_WRITES = "listed writes on the controller"
+"""The pseudo-machine whose forecast has the controller's paths that the plan lists as changing.
+
+It has the mark UNSEEN after a task that acts on the controller only after a failure.
+"""
+
+
+class Writer(NamedTuple):
+    """An earlier task that may change what was read, and how much that speaks against the present value."""
+
+    task: str
+    doubt: Doubt
+
+
+class ControllerFiles:
+    """The controller's files after the tasks in `journal`. Paths are those of `inputs.watching_paths`."""
+
+    def __init__(self, journal: ForecastLog) -> None:
+        self._possible, self._listed = journal.forecast(CONTROLLER), journal.forecast(LISTED_WRITES)
+
+    @property
+    def has_changes(self) -> bool:
+        """Whether a task that counts as a change acts on the controller."""
+        return bool(self._possible.first)
+
+    def any_writer(self, paths: Collection[str] = ()) -> Writer | None:
+        """Return a task that may change anything at all. Only a listed change to `paths` makes a value outdated."""
+        return _writer(self.listed_writer_of(paths), self._possible.first or self._task_writing_anywhere())
+
+    def writer_of(self, paths: Collection[str]) -> Writer | None:
+        """Return a task that may change one of `paths`."""
+        if not paths:
+            return None
+        possible = self._task_writing_anywhere() or _task_writing(self._possible, paths)
+        return _writer(self.listed_writer_of(paths), possible)
+
+    def _task_writing_anywhere(self) -> str:
+        return self._possible.task_with_mark(OPAQUE, UNSEEN) or self._listed.task_with_mark(UNSEEN)
+
+    def listed_writer_of(self, paths: Collection[str]) -> str:
+        """Return a task that the plan lists as changing one of `paths`, or ""."""
+        return _task_writing(self._listed, paths)
+
+    def writer_of_sources(self, paths: Collection[str], *, has_failed: bool = False) -> Writer | None:
+        """Like `writer_of`, for files of the playbook itself, which are assumed to stay unless a change is listed.
+
+        Otherwise one command would leave every later include and template unknown. See `assumed_sources`. If the
+        reader `has_failed` for lack of a file, nothing is assumed, since that command is probably there to make it.
+        """
+        writer = self.writer_of(paths)
+        if writer is not None and writer.doubt is Doubt.NONE and not (has_failed and _lacks_a_file(paths)):
+            assume_unchanged(paths)
+            return None
+        return writer
+
+
+def _writer(listed: str, possible: str) -> Writer | None:
+    if listed:
+        return Writer(listed, Doubt.OUTDATED)
+    return Writer(possible, Doubt.NONE) if possible else None
+
+
+def _lacks_a_file(paths: Collection[str]) -> bool:
+    """Whether some file name among `paths` is in none of the directories in which it was searched."""
+    with inputs.watching_paths(None):
+        found = {posixpath.basename(path) for path in paths if inputs.exists(path)}
+    return not found.issuperset(map(posixpath.basename, paths))
+
+
+def _task_writing(forecast: Forecast, paths: Collection[str]) -> str:
+    if not (forecast.paths and paths):
+        return ""
+    # These are not recorded: a plugin's argument may be a secret instead of a path.
+    return first_cause(map(forecast.writes, inputs.on_controller(_known_names, tuple(sorted(paths)))))
+
+
+def _known_names(paths: tuple[str, ...]) -> list[str]:
+    """Return the names under which a forecast may know `paths`. A write below a missing path creates that, too."""
+    names: list[str] = []
+    for path in paths:
+        suffix = "/" if path.endswith("/") or not posixpath.exists(path) else ""
+        directory, name = posixpath.split(path)
+        spellings = path, posixpath.join(posixpath.realpath(directory), name), posixpath.realpath(path)
+        names += (each.rstrip("/") + suffix for each in spellings)
+    return names

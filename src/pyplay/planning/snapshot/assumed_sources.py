@@ -1,0 +1,74 @@
+"""Notice in an apply that a task has rewritten a template, or a file of tasks or variables.
+
+A plan assumes that a command on the controller leaves such *sources* alone, and records the state of each. An apply
+sees another state only if the file changes while it runs (see `replay`). What the plan has made of that file is then
+void, so the task that reads it counts as one that the plan could not predict (see `apply.unplanned`).
+
+The same goes for the result of a filter or test plugin that shows no sign of reading what an earlier task writes.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.planning.snapshot.replay_keys import CURRENT, Rehearsal
+from pyplay.source import inputs
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+_LABEL = "source"
+_MAX_HASHED_BYTES = 1 << 20
+
+
+def assume_unchanged(paths: Iterable[str]) -> None:
+    """Record that the plan relies on the present state of `paths`, although an earlier task may write them."""
+    if inputs.view().is_live:  # the plan is only shown
+        return
+    for path in paths:
+        inputs.constant((_LABEL, path), partial(_states, path))
+
+
+def was_rewritten(path: str) -> bool:
+    """Whether the apply has changed `path`, which its plan has assumed to stay."""
+    assumed = inputs.constant((_LABEL, path), list[str])
+    return (
+        bool(assumed) and assumed[0] != _state(path, by_content=False) and assumed[1] != _state(path, by_content=True)
+    )
+
+
+def assume_result(question: inputs.Question, result: object) -> None:
+    """Record that the plan relies on `result`, which the apply computes again."""
+    inputs.constant((_LABEL, question), lambda: True)
+    inputs.constant((_LABEL, question, result), lambda: True)
+
+
+def is_other_result(question: inputs.Question, result: object) -> bool:
+    """Whether the plan has assumed another answer to `question` than `result`."""
+    if isinstance(CURRENT.get(), Rehearsal):
+        return False
+    return inputs.constant((_LABEL, question), bool) and not inputs.constant((_LABEL, question, result), bool)
+
+
+def _states(path: str) -> list[str]:
+    """Return the state of `path` by its time, which is quick to compare, and by its content."""
+    return [_state(path, by_content=False), _state(path, by_content=True)]
+
+
+def _state(path: str, *, by_content: bool) -> str:
+    """Return a digest of what a reader finds at `path`. It ends with a slash if the reader lists it."""
+    name = path.rstrip("/") or "/"
+    with inputs.watching_paths(None):
+        try:
+            status = inputs.stat(name)
+            if inputs.is_dir(name):
+                content = sorted(inputs.listdir(name)) if path.endswith("/") else None
+            elif by_content and status.st_size <= _MAX_HASHED_BYTES:
+                content = inputs.read_bytes(name)
+            else:
+                content = status.st_size, status.st_mtime_ns
+        except OSError:
+            return "missing"
+        return hashlib.sha256(ascii((inputs.realpath(name), status.st_mode, content)).encode()).hexdigest()

@@ -1,0 +1,176 @@
+"""What a task reads on the controller, after an earlier one may have written there."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from random_projects.controller_reads import PLUGINS
+
+pytestmark = pytest.mark.long
+
+DATA = "{{ playbook_dir }}/data"
+
+
+def out(expression):
+    return {"copy": {"dest": "{{ playbook_dir }}/out", "content": f"{{{{ {expression} }}}}"}}
+
+
+# Each reader has the text of `data/file`, in which WORD is replaced, and the tasks that bring that word to `out`.
+READERS = {
+    "file": ("WORD", [out("lookup('file', 'data/file')")]),
+    "link": ("WORD", [out("lookup('file', 'link')")]),
+    "csvfile": ("k\tWORD", [out("lookup('csvfile', 'k file=data/file')")]),
+    "password": ("WORD-secret", [out("lookup('password', 'data/file')[:3]")]),
+    "pipe": ("WORD", [out("lookup('pipe', 'cat data/file')")]),
+    "template-lookup": ("WORD", [out("lookup('template', 'data/file')")]),
+    "lookup-plugin": ("WORD", [out("lookup('text_of', 'data/file')")]),
+    "filter-plugin": ("WORD", [out("['data/file'] | map('text_of') | first")]),
+    "test-plugin": ("WORD", [out(repr(w)) | {"when": f"'data/file' is holding('{w}')"} for w in ("old", "new")]),
+    "set_fact": ("WORD", [{"set_fact": {"word": "{{ lookup('text_of', 'data/file') }}"}}, out("word")]),
+    "loop": ("WORD", [out("item") | {"with_text_of": "data/file"}]),
+    "copy": ("WORD", [{"copy": {"src": "data/file", "dest": "{{ playbook_dir }}/out"}}]),
+    "template": ("WORD", [{"template": {"src": "data/file", "dest": "{{ playbook_dir }}/out"}}]),
+    "included-template": ("WORD", [{"template": {"src": "outer.j2", "dest": "{{ playbook_dir }}/out"}}]),
+    "include_vars": ("word: WORD", [{"include_vars": "data/file"}, out("word")]),
+    "include_tasks": ("- set_fact: word=WORD", [{"include_tasks": "data/file"}, out("word")]),
+}
+WRITERS = {
+    "copy": {"copy": {"src": "wanted", "dest": f"{DATA}/file"}},
+    "command": {"command": "cp wanted data/file"},
+    "silent-command": {"command": "cp wanted data/file", "changed_when": False},
+    "fetch": {"fetch": {"src": "{{ playbook_dir }}/wanted", "dest": "data/file", "flat": True}},
+}
+
+
+def write(pyplay, tasks, files):
+    site = [{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]
+    pyplay.write({"site.yml": json.dumps(site), "outer.j2": "{% include 'data/file' %}", "data/other": ""})
+    pyplay.write(PLUGINS | files)
+    (pyplay.root / "link").symlink_to("data/file")
+
+
+def succeed(pyplay, *command):
+    done = pyplay(*command)
+    assert done.code == 0, done.out + done.err
+    return done.out + done.err
+
+
+@pytest.mark.sample(9)
+@pytest.mark.parametrize("exists", [True, False])
+@pytest.mark.parametrize("writer", WRITERS)
+@pytest.mark.parametrize("reader", READERS)
+def test_an_apply_reads_what_an_earlier_task_has_written(pyplay, reader, writer, exists):
+    text, tasks = READERS[reader]
+    old = {"data/file": text.replace("WORD", "old"), "out": "old"} if exists else {}
+    write(pyplay, [WRITERS[writer], *tasks], {"wanted": text.replace("WORD", "new"), **old})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert (pyplay.root / "out").read_text() == "new"
+
+
+@pytest.mark.sample(3)
+@pytest.mark.parametrize("reader", READERS)
+def test_a_converged_reader_is_not_listed_after_a_command(pyplay, reader):
+    text, tasks = READERS[reader]
+    text = text.replace("WORD", "old")
+    write(pyplay, [{"command": "true"}, WRITERS["copy"], *tasks], {"wanted": text, "data/file": text, "out": "old"})
+    shown = succeed(pyplay, "plan", "site.yml")
+    assert "[copy" not in shown
+    assert "[template" not in shown
+    assert "/out" not in shown
+
+
+@pytest.mark.parametrize("reader", ["file", "lookup-plugin", "filter-plugin"])
+def test_a_preview_shows_the_present_value(pyplay, reader):
+    write(pyplay, [{"command": "true"}, *READERS[reader][1]], {"data/file": "present", "out": "old"})
+    assert "+present" in succeed(pyplay, "plan", "site.yml")
+
+
+def test_a_change_is_listed_along_a_chain_of_files(pyplay):
+    middle = {"copy": {"dest": f"{DATA}/middle", "content": "{{ lookup('file', 'data/file') }}"}}
+    files = {"wanted": "new", **dict.fromkeys(("data/file", "data/middle", "out"), "old")}
+    write(pyplay, [WRITERS["copy"], middle, out("lookup('file', 'data/middle')")], files)
+    assert "/out" in succeed(pyplay, "plan", "site.yml")
+
+
+@pytest.mark.parametrize("writer", ["copy", "command"])
+def test_a_new_file_is_found(pyplay, writer):
+    tasks = [
+        out("query('fileglob', 'data/*') | length ~ ('data/file' is exists)"),
+        {"copy": {"src": "{{ item }}", "dest": "{{ playbook_dir }}/first"}, "with_first_found": ["data/file", "out"]},
+        {"copy": {"src": "data/", "dest": "{{ playbook_dir }}/tree"}},
+    ]
+    write(pyplay, [WRITERS[writer], *tasks], {"wanted": "new", "out": "old", "tree/other": ""})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert [(pyplay.root / name).read_text() for name in ("out", "first", "tree/file")] == ["2True", "new", "new"]
+
+
+def test_an_edit_after_the_plan_is_not_taken_for_the_work_of_a_command(pyplay):
+    write(pyplay, [{"command": "true"}, *READERS["include_vars"][1]], {"data/file": "word: old"})
+    succeed(pyplay, "plan", "site.yml", "-o", "x.plan")
+    pyplay.write({"data/file": "word: new"})
+    succeed(pyplay, "apply", "x.plan")
+    assert (pyplay.root / "out").read_text() == "old"
+
+
+def test_a_plugin_in_a_connection_variable_does_not_hide_the_hosts_tasks(pyplay):
+    task = out("'shown'") | {"vars": {"ansible_connection": "{{ lookup('text_of', 'data/file') }}"}}
+    write(pyplay, [{"command": "true"}, task], {"data/file": "local"})
+    assert "+shown" in succeed(pyplay, "plan", "site.yml")
+
+
+def test_a_lookup_reads_what_a_rescue_has_written(pyplay):
+    block = {
+        "block": [{"copy": {"dest": f"{DATA}/other", "content": "x", "validate": "false %s"}}],
+        "rescue": [WRITERS["copy"]],
+    }
+    write(pyplay, [block, *READERS["file"][1]], {"wanted": "new", "data/file": "old"})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert (pyplay.root / "out").read_text() == "new"
+
+
+@pytest.mark.parametrize("writer", ["copy", "command"])
+@pytest.mark.parametrize(
+    "play", [{"tasks": [out("hostvars.localhost.word")]}, {"vars_files": ["data/file"], "tasks": [out("word")]}]
+)
+def test_a_later_play_gets_the_new_variables(pyplay, writer, play):
+    first = {"hosts": "localhost", "gather_facts": False, "tasks": [WRITERS[writer]]}
+    first["tasks"] += [] if "vars_files" in play else [{"include_vars": "data/file"}]
+    site = json.dumps([first, {"hosts": "a", "gather_facts": False, **play}])
+    write(pyplay, [], {"site.yml": site, "wanted": "word: new", "data/file": "word: old"})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve", "-i", "a,", "-c", "local")
+    assert (pyplay.root / "out").read_text() == "new"
+
+
+@pytest.mark.parametrize("is_there", [True, False])
+def test_an_archive_that_a_command_builds_is_unpacked(pyplay, is_there):
+    unpack = {"unarchive": {"src": "made.tar", "dest": DATA}}
+    write(pyplay, [{"command": "tar cf made.tar wanted"}, unpack], {"wanted": "old"})
+    if is_there:
+        succeed(pyplay, "site.yml")
+    pyplay.write({"wanted": "newer"})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert (pyplay.root / "data/wanted").read_text() == "newer"
+
+
+@pytest.mark.parametrize("writer", ["copy", "command"])
+def test_the_condition_of_a_meta_task_is_read_again(pyplay, writer):
+    ending = {"meta": "end_host", "when": "'data/file' is holding('new')"}
+    write(pyplay, [WRITERS[writer], ending, out("'reached'")], {"wanted": "new", "data/file": "old"})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert not (pyplay.root / "out").exists()
+
+
+@pytest.mark.parametrize("writer", ["copy", "command"])
+def test_a_plugin_that_opens_nothing_is_called_again(pyplay, writer):
+    plugin = """
+        import os
+
+        class FilterModule:
+            def filters(self):
+                return {"size": lambda name: os.path.getsize("data/" + name)}
+    """
+    tasks = [WRITERS[writer], out("'file' | size") | {"when": "'file' | size > 3"}]
+    write(pyplay, tasks, {"wanted": "newer", "data/file": "old", "filter_plugins/size.py": plugin})
+    assert "Ran outside the plan" in succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert (pyplay.root / "out").read_text() == "5"
