@@ -525,3 +525,11 @@ def test_a_computed_name_of_a_vars_file_does_not_stand_for_the_playbook(site):
 def test_ending_a_play_with_forced_handlers_keeps_the_failure_of_a_host_that_has_none(site):
     site.stop(play(gate(), {"meta": "end_play"}, force_handlers=True), play(say("next")), broken="b")
     assert site.first_log == {"a": ["next"], "c": ["next"]}
+
+
+@pytest.mark.long
+def test_only_the_variables_that_a_template_reads_count_as_edits(site):
+    tasks = [say("{{ {'a': {'b': 1}} | combine(more) | length }}", name="count"), gate()]
+    site.stop(play(*tasks, vars={"more": {}, "length": 1}))
+    site.write(play(*tasks, vars={"more": {"c": 1}, "length": 2}))
+    assert "'count' has run, but has changed since (variable more)" in site.refusal()

@@ -10,23 +10,24 @@ import glob
 import re
 from contextlib import suppress
 from pathlib import Path
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.graph.mentions import Mentions, literal_parts
 from pyplay.playset.definition.selector import as_list
 from pyplay.source.prefixes import short_name
 from pyplay.source.reserved import RESERVED
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.yaml import load_file
+from pyplay.templating.environment import TemplateEnvironment
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
     from pyplay.playset.search_paths import SearchPaths
 
-_EXPRESSION = re.compile(r"\{\{.*?(?:\}\}|\Z)|\{%.*?(?:%\}|\Z)", re.DOTALL)
-_QUOTED = re.compile(r"'[^']*'|\"[^\"]*\"")
-_NAME = re.compile(r"(?<![\w.])([A-Za-z_]\w*)\b(?! *=[^=])( *\()?")
+_JINJA = TemplateEnvironment(SimpleNamespace(jinja2_extensions=["jinja2.ext.do", "jinja2.ext.loopcontrols"])).jinja
 _CONDITIONS = frozenset({"when", "until", "changed_when", "failed_when", "that", "var"})
 _SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always")
 _FILE_INCLUDES = frozenset({"import_playbook", "import_tasks", "include_tasks"})
@@ -145,17 +146,18 @@ class PlaybookNames:
 
 def names_read(document: Any) -> set[str]:
     """Return the names that the templates and conditions in `document` read. A function's name ends in `()`."""
-    expressions: list[str] = []
+    mentions = Mentions(_JINJA)
     values, seen = [document], set[int]()
     for value in values:  # the list is the queue of a breadth-first walk
         if isinstance(value, str):
-            expressions += _EXPRESSION.findall(value)
+            mentions.add_template(value)
         elif id(value) not in seen:  # YAML aliases can repeat one value many times
             seen.add(id(value))
             values += value.values() if is_map(value) else value if is_list(value) else ()
             conditions = (value[key] for key in _CONDITIONS if key in value) if is_map(value) else ()
-            expressions += (item for condition in conditions for item in as_list(condition) if isinstance(item, str))
-    return {name + "()" * bool(call) for text in expressions for name, call in _NAME.findall(_QUOTED.sub("''", text))}
+            for text in (item for condition in conditions for item in as_list(condition) if isinstance(item, str)):
+                mentions.add_condition(text)
+    return mentions.variables | {f"{name}()" for name in mentions.functions}
 
 
 def _mappings(items: Any) -> list[Mapping[Any, Any]]:
@@ -166,7 +168,7 @@ def _first_matches(directories: Iterable[Path], name: Any) -> list[Path]:
     """Return the paths that `name` may stand for, in the first directory that has any. A template matches any text."""
     if not isinstance(name, str):
         return []
-    literals = _EXPRESSION.split(re.sub(r"^\{\{ *(playbook_dir|role_path) *\}\}/", "", name))
+    literals = literal_parts(_JINJA, name)
     if not any(literals):
         return []
     pattern = "*".join(map(glob.escape, literals))

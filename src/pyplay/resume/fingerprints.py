@@ -3,8 +3,8 @@
 A *fingerprint* maps the name of each part to a digest. The parts are `DEFINITION`, `NOTIFY`, `LOOP`,
 `variable NAME` and `file PATH`. If the items of a loop can be told without rendering, `LOOP` has a digest for each.
 
-Nothing is rendered, because a template may run a program or give another value each time. Instead, every word in a
-template counts as a variable, and every template in a file's name counts as a wildcard. That errs towards finding too
+Nothing is rendered, because a template may run a program or give another value each time. Instead, every variable that
+a template mentions counts, and every template in a file's name counts as a wildcard. That errs towards finding too
 much. What a lookup reads from elsewhere than a named file is not found.
 """
 
@@ -21,14 +21,18 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.graph.mentions import Mentions, literal_parts, reference_in
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import stable_address
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import VaultText
+from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.scope import MISSING
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    import jinja2
 
     from pyplay.engine.context import RunContext
     from pyplay.playbook.model import Play, Task
@@ -44,13 +48,7 @@ _KEYWORDS = (
     "module_defaults", "ignore_errors", "run_once", "check_mode", "apply",
 )  # fmt: skip
 _RUN_STATE = frozenset(("hostvars", "vars", "omit", "groups", "group_names", "play_hosts", "role_names", "role_uuid"))
-_EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
-_OWN_DIRECTORY = re.compile(r"^\{\{\s*(role_path|playbook_dir)\s*\}\}/")
-_REFERENCE = re.compile(r"\{\{\s*([\w.]+)\s*(\|\s*dict2items\s*)?\}\}")
 _ITEMS = "items"  # the first word of a `LOOP` that has a digest for each item
-_WORD = re.compile(r"[A-Za-z_]\w*")
-_QUOTED = re.compile(r"""'([^'\n]+)'|"([^"\n]+)\"""")
-_READS_FILE = re.compile(r"\b(lookup|query|q|include|import|extends)\b")
 _REPEAT = re.compile(r"#\d+$")
 _MAX_TEMPLATE_BYTES = 1 << 20
 _MAX_FILES = 2000  # for one name
@@ -61,14 +59,18 @@ def step_address(task: Task, plays: Mapping[int, Play]) -> str:
     return stable_address(task.address) or f"{plays[task.play_id].address} > ({task.action})"
 
 
+def _definition(task: Task) -> list[Any]:
+    return [getattr(task, keyword) for keyword in _KEYWORDS]
+
+
 def item_digest(item_vars: Variables) -> str:
     """Return the digest of the loop item among `item_vars`, as `include_items` has it."""
-    return _parts(item_vars.get(item_vars.get("ansible_loop_var", "")))[0]
+    return _digest(item_vars.get(item_vars.get("ansible_loop_var", "")))
 
 
 def environment_digests(names: Iterable[str]) -> dict[str, str]:
     """Return the digests of these environment variables, by name."""
-    return {name: _parts(os.environ.get(name))[0] for name in sorted(names)}
+    return {name: _digest(os.environ.get(name)) for name in sorted(names)}
 
 
 def include_items(task: Task) -> tuple[str, ...]:
@@ -82,6 +84,9 @@ class Fingerprints:
     def __init__(self, context: RunContext, plays: Mapping[int, Play]) -> None:
         self._context, self._plays = context, plays
         self._modified: dict[str, float] = {}  # when each file was last written, by part
+        self._digests: dict[int, str] = {}  # of the definitions, by task id
+        self._references: dict[str, tuple[list[str], str] | None] = {}  # by the text of a loop
+        self._conditions: dict[tuple[str, ...], set[str]] = {}  # the words of expressions
         self._definitions: dict[int, tuple[str, set[str], set[str]]] = {}  # by task id: digest, words and file names
         self._values: dict[int, tuple[Any, str, set[str], set[str]]] = {}  # the same, by the id of the value
         self._files: dict[tuple[str, tuple[str, ...]], dict[str, tuple[str, set[str], set[str]]]] = {}
@@ -90,7 +95,9 @@ class Fingerprints:
 
     def definition(self, task: Task) -> str:
         """Return the digest of the task as it is written."""
-        return self._parts_of_task(task)[0]
+        if task.id not in self._digests:
+            self._digests[task.id] = _digest(_definition(task))
+        return self._digests[task.id]
 
     def namesakes(self, task: Task) -> list[str]:
         """Return the definitions of the tasks whose address differs from that of `task` only in its `#N`."""
@@ -140,10 +147,11 @@ class Fingerprints:
 
     def variables_of(self, task: Task, host: str, produced: Collection[str], condition: Any = None) -> set[str]:
         """Return the variables that `task` may read on `host`, also through others. `condition` selects that part."""
-        expressions = _texts(
-            task.args.get(traits_of(task.resolved_action).expression) if condition is None else condition
-        )
-        words = {word for text in expressions for word in _WORD.findall(text)}
+        written = task.args.get(traits_of(task.resolved_action).expression) if condition is None else condition
+        expressions = tuple(_texts(written))
+        if expressions not in self._conditions:
+            self._conditions[expressions] = self._parts(None, expressions)[1]
+        words = set(self._conditions[expressions])
         words |= self._parts_of_task(task)[1] if condition is None else set[str]()
         seen = set[str]()
         with suppress(AuthorError):  # a file of variables cannot be read
@@ -158,15 +166,49 @@ class Fingerprints:
                     words |= self._parts_of_value(value)[1] - seen
         return seen | words
 
+    def unused_parts(self, old: Mapping[str, str], new: Mapping[str, str], task: Task, host: str) -> set[str]:
+        """Return the variables and files of `old` that are not in `new`, although they still exist.
+
+        The task does not use them. Either an edit, which shows in another part, has dropped them, or `old` is from a
+        release that took every word in a template for a variable.
+        """
+        unused = set[str]()
+        for part in old.keys() - new.keys():
+            with suppress(AuthorError):  # a file of variables cannot be read
+                if part.startswith(VARIABLE) and self._scope(task, host).get(part[len(VARIABLE) :]) is not MISSING:
+                    unused.add(part)
+            if part.startswith(FILE) and os.path.exists(part[len(FILE) :]):  # noqa: PTH110  # it never raises
+                unused.add(part)
+        return unused
+
+    @cached_property
+    def _jinja(self) -> jinja2.Environment:
+        return self._context.variables.templar(None, next(iter(self._plays.values())), None).environment.jinja
+
+    def _parts(self, value: Any, conditions: Iterable[str] = ()) -> tuple[str, set[str], set[str]]:
+        """Return the digest of `value`, and the words and file names that its templates and `conditions` may read."""
+        mentions = Mentions(self._jinja)
+        for text in _texts(value):
+            mentions.add_template(text)
+        files = set(mentions.files)  # checkpoints hold no files that only a condition names
+        for text in conditions:
+            mentions.add_condition(text)
+        return _digest(value), mentions.variables | mentions.keys, files
+
+    def _reference_in(self, text: str) -> tuple[list[str], str] | None:
+        if text not in self._references:
+            self._references[text] = reference_in(self._jinja, text)
+        return self._references[text]
+
     def _scope(self, task: Task, host: str) -> Scope:
         return self._context.variables.templar(host, self._plays[task.play_id], task).scope
 
     def _parts_of_loop(self, task: Task, host: str, produced: Collection[str]) -> tuple[str, set[str], set[str]]:
         """Return the parts of the loop's items if it names a list or mapping, and otherwise those of its text."""
         value, wants_map = task.loop, task.loop_with == "dict"
-        if isinstance(value, str) and (reference := _REFERENCE.fullmatch(value)):
-            name, *keys = reference[1].split(".")
-            wants_map = wants_map or bool(reference[2])
+        if isinstance(value, str) and (reference := self._reference_in(value)) and reference[1] in ("", "dict2items"):
+            (name, *keys), filter_name = reference
+            wants_map = wants_map or bool(filter_name)
             with suppress(AuthorError):  # a file of variables cannot be read
                 scope = self._scope(task, host)
                 value = None if _is_state(name, produced) or scope.is_fact(name) else scope.get(name)
@@ -179,19 +221,18 @@ class Fingerprints:
 
     def _parts_of_task(self, task: Task) -> tuple[str, set[str], set[str]]:
         if task.id not in self._definitions:
-            digest, words, names = _parts([getattr(task, keyword) for keyword in _KEYWORDS])
-            conditions = [text for keyword in _CONDITIONS for text in _texts(getattr(task, keyword))]
-            words.update(word for text in conditions for word in _WORD.findall(text))
+            conditions = _texts([getattr(task, keyword) for keyword in _CONDITIONS])
+            digest, words, names = self._parts(_definition(task), conditions)
             options = traits_of(task.resolved_action).local_file
             for text in _texts([task.args.get(option) for option in options if not task.args.get("remote_src")]):
-                name = _EXPRESSION.sub("*", _OWN_DIRECTORY.sub("", text))
+                name = "*".join(literal_parts(self._jinja, text))
                 names.update((name, name.partition(" ")[0]))  # a script is followed by its arguments
             self._definitions[task.id] = digest, words, names
         return self._definitions[task.id]
 
     def _parts_of_value(self, value: Any) -> tuple[str, set[str], set[str]]:
         if id(value) not in self._values:
-            self._values[id(value)] = value, *_parts(value)
+            self._values[id(value)] = value, *self._parts(value)
         return self._values[id(value)][1:]
 
     def _parts_of_files(self, name: str, task: Task) -> dict[str, tuple[str, set[str], set[str]]]:
@@ -209,8 +250,8 @@ class Fingerprints:
             status = path.stat()
             self._modified[f"{FILE}{path}"] = status.st_mtime
             if status.st_size > _MAX_TEMPLATE_BYTES:
-                return _parts([status.st_size, status.st_mtime_ns])
-            return _parts(path.read_bytes().decode("latin-1") if status.st_size else "")  # files in /proc may block
+                return self._parts([status.st_size, status.st_mtime_ns])
+            return self._parts(path.read_bytes().decode("latin-1") if status.st_size else "")  # /proc may block
         except OSError:
             return None
 
@@ -244,7 +285,7 @@ def _digests_of_items(task: Task, loop: Any) -> str | None:
     items = [{"key": key, "value": value} for key, value in loop.items()] if is_map(loop) else loop
     if not is_list(items):
         return None
-    return " ".join([_ITEMS, *(_parts(item)[0] for item in items)])
+    return " ".join([_ITEMS, *(_digest(item) for item in items)])
 
 
 def _find(name: str, directories: Sequence[str], subdir: str) -> list[Path]:
@@ -266,14 +307,8 @@ def _find(name: str, directories: Sequence[str], subdir: str) -> list[Path]:
     return sorted(paths)[:_MAX_FILES]
 
 
-def _parts(value: Any) -> tuple[str, set[str], set[str]]:
-    """Return the digest of `value`, the words in its templates, and the file names that those may read."""
-    words, names = set[str](), set[str]()
-    for expression in (match for text in _texts(value) for match in _EXPRESSION.findall(text)):
-        words.update(_WORD.findall(expression))
-        if _READS_FILE.search(expression):
-            names.update(single or double for single, double in _QUOTED.findall(expression))
-    return hashlib.blake2s(_canonical(value).encode("utf-8", "surrogatepass"), digest_size=8).hexdigest(), words, names
+def _digest(value: Any) -> str:
+    return hashlib.blake2s(_canonical(value).encode("utf-8", "surrogatepass"), digest_size=8).hexdigest()
 
 
 def _members(value: Any) -> Iterable[Any] | None:

@@ -266,6 +266,8 @@ class Rehearsal(Replay):
             old = self._fingerprints.of(task, host, produced, step.unchanged_since, with_loop=not is_open) | old
         if is_open and step.outcome is not None:
             old = {part: digest for part, digest in old.items() if part in fingerprint}
+        for part in self._fingerprints.unused_parts(old, fingerprint, task, host):
+            del old[part]
         outcome, parts = step.outcome, differences(old, fingerprint)
         has_values = isinstance(outcome, TaskResult) and (outcome.register or outcome.register_vars or outcome.store)
         if has_values and self.cursors[host].stop and removed_items(old, fingerprint):
