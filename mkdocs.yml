@@ -14,7 +14,7 @@ exclude_docs: |
 theme:
   name: material
   font: false
-  features: [navigation.tabs, navigation.footer, content.code.copy]
+  features: [navigation.tabs, navigation.sections, navigation.footer, content.code.copy]
 markdown_extensions:
   - pymdownx.superfences
   - toc: {permalink: true}
@@ -22,28 +22,34 @@ nav:
   - Home: index.md
   - Tutorial: tutorial/index.md
   - Guides:
-      - guides/coming-from-ansible.md
-      - guides/tools.md
-      - guides/trouble.md
-      - guides/explain.md
-      - guides/console.md
-      - guides/pull.md
-      - guides/resume.md
-      - guides/history.md
-      - guides/status.md
-      - guides/plan.md
-      - guides/pull-requests.md
-      - guides/terraform.md
-      - guides/ledger.md
-      - guides/removing.md
-      - guides/lifecycle.md
-      - guides/graph.md
-      - guides/playsets.md
-      - guides/cluster.md
-      - guides/network.md
-      - guides/install.md
-      - guides/mirror.md
-      - guides/modules-guide.md
+      - Bring a project:
+          - guides/coming-from-ansible.md
+          - guides/tools.md
+          - guides/install.md
+          - guides/mirror.md
+      - Run playbooks:
+          - guides/console.md
+          - guides/pull.md
+          - guides/resume.md
+          - guides/network.md
+      - Review changes:
+          - guides/plan.md
+          - guides/pull-requests.md
+          - guides/lifecycle.md
+          - guides/terraform.md
+      - Track and revert changes:
+          - guides/status.md
+          - guides/history.md
+          - guides/ledger.md
+          - guides/removing.md
+      - Work at scale:
+          - guides/graph.md
+          - guides/playsets.md
+          - guides/cluster.md
+      - Debug and extend:
+          - guides/trouble.md
+          - guides/explain.md
+          - guides/modules-guide.md
   - Reference:
       - reference/command-line.md
       - reference/settings.md

@@ -64,3 +64,9 @@ def test_every_subcommand_is_known(program: str) -> None:
     listed = re.search(r"\{([\w,]+)\}", text)
     assert listed is not None
     assert set(listed[1].split(",")) <= set(command.commands)
+
+
+def test_the_help_has_examples_and_commands_before_its_groups_of_options(pyplay):
+    text = pyplay("--help").out
+    words = "Examples:", "Commands", "Options:", "--limit", "Connection options:", "--user", "escalation", "--become"
+    assert sorted(words, key=text.index) == [*words]

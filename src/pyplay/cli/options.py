@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 
 
 _DEPRECATED_KEY = "pyplay.deprecated"
+_GENERAL = "Options"
 _HELP_NAMES = {"help_option_names": ["-h", "--help"]}
 EXCLUSIVE = (
     ("ask_pass", "connection_password_file"),
@@ -32,6 +34,7 @@ class Option(click.Option):
 
     # `help` shadows a builtin, but click dictates the parameter's name.
     def __init__(self, names: Sequence[str], *, help: str | None = None, **attributes: Any) -> None:  # noqa: A002
+        self.section: str = attributes.pop("section", _GENERAL)  # its heading in the help
         super().__init__(names, **attributes)
         self.help = help
 
@@ -93,6 +96,16 @@ class Command(click.Command):
             attributes = {"is_flag": True, "expose_value": False, "is_eager": True, "callback": _show_help}
             self._help = Option([*names], help="Show this message and exit.", **attributes)
         return self._help
+
+    def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """List the options under their headings."""
+        sections: dict[str, list[tuple[str, str]]] = {_GENERAL: []}
+        for parameter in self.get_params(ctx):
+            if record := parameter.get_help_record(ctx):
+                sections.setdefault(getattr(parameter, "section", _GENERAL), []).append(record)
+        for heading, records in sections.items():
+            with formatter.section(heading):
+                formatter.write_dl(records)
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Expand abbreviated options, parse, and reject mutually exclusive options."""
@@ -171,6 +184,10 @@ def shared(*groups: Sequence[Callable[..., Any]]) -> Callable[[Callable[..., Any
     return decorate
 
 
+_connection_option = partial(option, section="Connection options")
+_become_option = partial(option, section="Privilege escalation options")
+_vault_option = partial(option, section="Vault options")
+
 INVENTORY_SOURCES = (
     option(
         "-i",
@@ -191,28 +208,34 @@ INVENTORY = (
     option("--flush-cache", is_flag=True, help="Clear the cached facts of every host in the inventory."),
 )
 CONNECTION = (
-    option("-k", "--ask-pass", is_flag=True, help="Ask for the connection password."),
-    option(
+    _connection_option("-k", "--ask-pass", is_flag=True, help="Ask for the connection password."),
+    _connection_option(
         "--connection-password-file",
         "--conn-pass-file",
         "connection_password_file",
         metavar="FILE",
         help="File (or script) with the connection password.",
     ),
-    option("--private-key", "--key-file", "private_key", metavar="FILE", help="Private key to log in with."),
-    option("-u", "--user", metavar="NAME", help="Log in as this user."),
-    option("-c", "--connection", metavar="KIND", help="The connection type, such as ssh or local."),
-    option("--executor", metavar="URL", help="Run the tasks on this cluster's workers; `local` for this machine."),
-    option("-T", "--timeout", type=Seconds(), metavar="SECONDS", help="Connection timeout."),
-    option("--ssh-common-args", default="", metavar="WORDS", help="Arguments for ssh, such as -o ProxyJump=bastion."),
-    option("--ssh-extra-args", default="", metavar="WORDS", help="Extra arguments for ssh."),
-    option(
+    _connection_option(
+        "--private-key", "--key-file", "private_key", metavar="FILE", help="Private key to log in with."
+    ),
+    _connection_option("-u", "--user", metavar="NAME", help="Log in as this user."),
+    _connection_option("-c", "--connection", metavar="KIND", help="The connection type, such as ssh or local."),
+    _connection_option(
+        "--executor", metavar="URL", help="Run the tasks on this cluster's workers; `local` for this machine."
+    ),
+    _connection_option("-T", "--timeout", type=Seconds(), metavar="SECONDS", help="Connection timeout."),
+    _connection_option(
+        "--ssh-common-args", default="", metavar="WORDS", help="Arguments for ssh, such as -o ProxyJump=bastion."
+    ),
+    _connection_option("--ssh-extra-args", default="", metavar="WORDS", help="Extra arguments for ssh."),
+    _connection_option(
         "--sftp-extra-args",
         default="",
         metavar="WORDS",
         help="No effect: files are transferred over the existing connection.",
     ),
-    option(
+    _connection_option(
         "--scp-extra-args",
         default="",
         metavar="WORDS",
@@ -220,8 +243,8 @@ CONNECTION = (
     ),
 )
 BECOME_PASSWORDS = (
-    option("-K", "--ask-become-pass", is_flag=True, help="Ask for the become password."),
-    option(
+    _become_option("-K", "--ask-become-pass", is_flag=True, help="Ask for the become password."),
+    _become_option(
         "--become-password-file",
         "--become-pass-file",
         "become_password_file",
@@ -230,9 +253,9 @@ BECOME_PASSWORDS = (
     ),
 )
 BECOME = (
-    option("-b", "--become", is_flag=True, help="Run tasks as another user (default: root)."),
-    option("--become-method", metavar="METHOD", help="sudo, su, doas or a become plugin."),
-    option("--become-user", metavar="NAME", help="The user to become."),
+    _become_option("-b", "--become", is_flag=True, help="Run tasks as another user (default: root)."),
+    _become_option("--become-method", metavar="METHOD", help="sudo, su, doas or a become plugin."),
+    _become_option("--become-user", metavar="NAME", help="The user to become."),
     *BECOME_PASSWORDS,
 )
 
@@ -253,13 +276,13 @@ RUN = (*CHECK, *DIFF, *FORKS, *PROJECT)
 
 LIVE = (option("--live", is_flag=True, help="Show the output of command, shell, script and raw while they run."),)
 VAULT = (
-    option(
+    _vault_option(
         "--vault-id",
         multiple=True,
         metavar="ID@SOURCE",
         help="A vault identity: prompt, or a file or script with the password.",
     ),
-    option(
+    _vault_option(
         "--vault-password-file",
         "--vault-pass-file",
         "vault_password_file",
@@ -267,7 +290,7 @@ VAULT = (
         metavar="FILE",
         help="File (or script) with the vault password.",
     ),
-    option(
+    _vault_option(
         "-J",
         "--ask-vault-pass",
         "--ask-vault-password",

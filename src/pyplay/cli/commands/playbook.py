@@ -35,13 +35,23 @@ LISTING_OPTIONS = (
     o.option("--syntax-check", is_flag=True, help="Check the playbooks for errors and exit."),
 )
 _COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names in GROUPS.items())
+_HELP = f"""Run playbooks written for Ansible.
+
+\b
+Examples:
+  pyplay -i inventory site.yml           run a playbook
+  pyplay plan -i inventory site.yml      show what it would change
+  pyplay adhoc -i inventory all -m ping  run one module
+
+\b
+Commands (to run a playbook with one of these names, write ./NAME):
+{_COMMANDS}
+
+`pyplay help` says what each does.
+"""
 
 
-@click.command(
-    cls=o.Command,
-    epilog=f"\b\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\n"
-    "Run `pyplay help` for more.",
-)
+@click.command(cls=o.Command, help=_HELP)
 @o.shared(
     o.INVENTORY, TAGS, o.RUN, PLAYBOOK, _PLAIN_RUN, o.CONNECTION, o.BECOME, o.VAULT, LISTING_OPTIONS, o.LIVE, o.COMMON
 )
