@@ -99,8 +99,8 @@ class Session:
         table = OptionTables(self.project.search).of(self.project.loader.make_task(self._play, module, {}))
         return table.options if table else ()
 
-    def run(self, request: RunRequest) -> None:
-        """Run the module of the ad-hoc `request`, with its user, become and check options. Raises AuthorError."""
+    def run(self, request: RunRequest) -> int:
+        """Run the module of the ad-hoc `request` with its options, and return the exit code. Raises AuthorError."""
         context, name = self._context, request.module_name or ""
         if context is None:
             raise RuntimeError("the session is not being served")
@@ -128,3 +128,4 @@ class Session:
                 [("", [replace(self._play, hosts=request.pattern, tasks=[block])])]
             )
         self.was_interrupted = code == INTERRUPTED
+        return code

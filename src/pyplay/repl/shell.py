@@ -60,6 +60,7 @@ class Shell(cmd.Cmd):
         super().__init__()
         self._caller, self._describe, self._has_left = caller, describe, False
         self._request = request
+        self._first_failure = 0  # the exit code of the first line that has failed
         self._session = self._open(None)
         settings, options = self._session.project.settings, self._session.project.options
         self._request = replace(
@@ -80,7 +81,8 @@ class Shell(cmd.Cmd):
                 self._session.serve(self._converse)
                 if not self._has_left:
                     self._session = self._open(self._session)
-        return 0
+        is_script = not (sys.stdin.isatty() or self._caller.core_form)  # ansible-console always exits with 0
+        return self._first_failure if is_script else 0
 
     def _open(self, earlier: Session | None) -> Session:
         reporters = partial(adhoc.reporters, one_line=False)
@@ -124,6 +126,7 @@ class Shell(cmd.Cmd):
         try:
             super().onecmd(line)
         except AuthorError as error:
+            self._first_failure = self._first_failure or error.exit_code
             console = self._session.console
             console.close()
             for diagnostic in error.diagnostics:
@@ -156,7 +159,8 @@ class Shell(cmd.Cmd):
     def _run(self, module: str, arguments: str) -> None:
         if not self._hosts():
             raise OptionsError.of("no-hosts", f"no host matches {self._request.pattern}", help="choose hosts with cd")
-        self._session.run(replace(self._request, module_name=module, module_args=arguments))
+        code = self._session.run(replace(self._request, module_name=module, module_args=arguments))
+        self._first_failure = self._first_failure or code
 
     def _set(self, name: str, text: str) -> None:
         field, least = _SETTINGS[name], int(name == "forks")
