@@ -67,6 +67,7 @@ nav:
       - reference/tested-hosts.md
       - reference/plugins.md
       - reference/plugin-compatibility.md
+      - reference/resume.md
       - reference/resources.md
       - reference/removals.md
       - reference/ledger.md

@@ -55,10 +55,18 @@ def test_the_success_of_another_playbook_does_not_finish_a_run(site):
     assert "has no checkpoint" in site.refusal()
 
 
-def test_the_run_before_a_mistyped_playbook_is_offered(site):
+def test_a_mistyped_playbook_does_not_displace_the_stopped_run(site):
+    site.stop(play(gate(), say("old")))
+    assert site.pyplay("-i", "hosts", "stie.yml").code == 1
+    site.resume()
+    assert site.log() == {"a": ["old"]}
+
+
+def test_the_run_before_a_broken_playbook_is_offered(site):
     site.stop(play(gate()))
     (old,) = listed(site)
-    assert site.pyplay("-i", "hosts", "stie.yml").code == 1
+    site.pyplay.write({"broken.yml": "- ["})
+    assert site.pyplay("-i", "hosts", "broken.yml").code == 4
     refusal = site.refusal()
     assert "ended with an error" in refusal
     assert f"pyplay resume {old['id']}" in refusal

@@ -8,10 +8,11 @@ import json
 import os
 import re
 import time
+from contextlib import suppress
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from itertools import islice
-from pathlib import PurePath
+from pathlib import Path, PurePath
 from statistics import median
 from typing import TYPE_CHECKING, Any
 
@@ -328,7 +329,8 @@ class UnfinishedRun:
 def last_unfinished(directory: str) -> UnfinishedRun | None:
     """Return the newest unfinished run that began in `directory`, if the history can tell.
 
-    Check mode does not count. Nor does a `resume` that an error kept from beginning, since its checkpoint is untouched.
+    Check mode does not count. Nor does a `resume` that an error kept from beginning, since its checkpoint is untouched,
+    or a run whose playbook does not exist.
     """
     query = """
         WITH here AS (
@@ -336,18 +338,18 @@ def last_unfinished(directory: str) -> UnfinishedRun | None:
             WHERE directory = ? AND kind IN ('run', 'resume', 'apply') AND NOT check_mode AND is_own
         ), stopped AS (
             SELECT * FROM here WHERE outcome NOT IN ('ok', 'declined') AND (kind, outcome) != ('resume', 'error')
-            ORDER BY id DESC LIMIT 1
         )
         SELECT id, kind, outcome, command,
-            (SELECT max(id) FROM here WHERE id > stopped.id AND playbooks = stopped.playbooks AND outcome = 'ok')
-        FROM stopped
+            (SELECT max(id) FROM here WHERE id > stopped.id AND playbooks = stopped.playbooks AND outcome = 'ok'),
+            playbooks
+        FROM stopped ORDER BY id DESC
     """
-    try:
-        with reading(state_directory(os.environ)) as database:
-            row = database.execute(query, (one_line(directory),)).fetchone()
-    except AuthorError:
-        return None
-    return row and UnfinishedRun(*row)
+    with suppress(AuthorError), reading(state_directory(os.environ)) as database:
+        for *columns, playbooks in database.execute(query, (one_line(directory),)):
+            run = UnfinishedRun(*columns)
+            if run.outcome != "error" or all(os.path.lexists(Path(directory, name)) for name in json.loads(playbooks)):
+                return run
+    return None
 
 
 def _named(task: Document | sqlite3.Row) -> Document:
