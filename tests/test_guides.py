@@ -12,7 +12,10 @@ import pytest
 from guides import BLOCK, run_examples
 
 TOP = Path(__file__).parents[1]
-GUIDES = [*sorted((TOP / "docs/guides").glob("*.md")), *(TOP / f"docs/reference/{name}.md" for name in ("plans", "resume"))]
+GUIDES = [
+    *sorted((TOP / "docs/guides").glob("*.md")),
+    *(TOP / f"docs/reference/{name}.md" for name in ("plans", "resume")),
+]
 START = """
 pyplay init .
 git init -q -b main && git add . && git -c user.name=A -c user.email=a@example.com commit -qm Start

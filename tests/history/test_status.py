@@ -351,3 +351,13 @@ def test_a_declined_apply_is_no_attempt(pyplay, rows, runs) -> None:
             [*PYPLAY, "apply", *RUN], cwd=pyplay.root, env=pyplay.environ, stdin=stdin, check=False, timeout=60
         )
     assert (runs("show", "--json")["outcome"], rows()[0]["states"]) == ("declined", ["planned"])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("number", ["99 | random", "lookup('pipe', 'echo >>asked; wc -l <asked') | int"])
+def test_noting_the_intended_hosts_does_not_choose_others(pyplay, number):
+    site = f"""[{{name: One, hosts: "h{{{{ {number} }}}}", gather_facts: false, tasks: [command: "true"]}}]"""
+    pyplay.write({"site.yml": site, "hosts": "h[0:99] ansible_connection=local"})
+    assert pyplay("plan", "-i", "hosts", "site.yml", "-o", "x.plan").code == 0
+    applied = pyplay("apply", "x.plan")
+    assert applied.code == 0, applied.out

@@ -9,6 +9,8 @@ from pyplay.engine.render import Renderer, comma_joined, flattened
 from pyplay.history.recorder import Course
 from pyplay.inventory.patterns import select_names
 from pyplay.run.variables import LazyVariables
+from pyplay.source import inputs
+from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.syntax import is_template
 
@@ -59,9 +61,11 @@ class Intentions(Course):
     def _first_selection(self, play: Play, renderer: Renderer) -> Sequence[str]:
         project, unmatched = self._project, list["Diagnostic"]()
         try:
-            pattern = comma_joined(renderer.value(play.hosts))
+            # This look ahead runs no program, and uses up none of the random values that a plan has recorded.
+            with inputs.view().continuation()(None):
+                pattern = comma_joined(without_blocking(renderer.value, play.hosts, repeatable=False))
             hosts = select_names(project.inventory, pattern, limit=project.options.limit, on_warning=unmatched.append)
-        except AuthorError:  # reported or resolved when the play starts
+        except (AuthorError, BlockingLookup):  # reported or resolved when the play starts
             hosts = None
         if hosts is None or unmatched:
             self._open_plays.add(play.id)
