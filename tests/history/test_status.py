@@ -361,3 +361,6 @@ def test_noting_the_intended_hosts_does_not_choose_others(pyplay, number):
     assert pyplay("plan", "-i", "hosts", "site.yml", "-o", "x.plan").code == 0
     applied = pyplay("apply", "x.plan")
     assert applied.code == 0, applied.out
+    if "pipe" in number:
+        pyplay.write({"asked": ""})
+        assert "changed: [h1]" in pyplay("-i", "hosts", "site.yml").out

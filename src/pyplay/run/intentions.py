@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.render import Renderer, comma_joined, flattened
@@ -10,7 +10,7 @@ from pyplay.history.recorder import Course
 from pyplay.inventory.patterns import select_names
 from pyplay.run.variables import LazyVariables
 from pyplay.source import inputs
-from pyplay.source.blocking import BlockingLookup, without_blocking
+from pyplay.source.blocking import AHEAD, NotAhead
 from pyplay.startup.fork_safety import cached_property
 from pyplay.templating.syntax import is_template
 
@@ -61,11 +61,9 @@ class Intentions(Course):
     def _first_selection(self, play: Play, renderer: Renderer) -> Sequence[str]:
         project, unmatched = self._project, list["Diagnostic"]()
         try:
-            # This look ahead runs no program, and uses up none of the random values that a plan has recorded.
-            with inputs.view().continuation()(None):
-                pattern = comma_joined(without_blocking(renderer.value, play.hosts, repeatable=False))
+            pattern = comma_joined(_rendered_ahead(renderer, play))
             hosts = select_names(project.inventory, pattern, limit=project.options.limit, on_warning=unmatched.append)
-        except (AuthorError, BlockingLookup):  # reported or resolved when the play starts
+        except (AuthorError, NotAhead):  # reported or resolved when the play starts
             hosts = None
         if hosts is None or unmatched:
             self._open_plays.add(play.id)
@@ -100,6 +98,16 @@ class Intentions(Course):
             anyone = (*inventory.hosts, "localhost")
             self._selected[play.id] = inventory.version, frozenset(anyone if hosts is None else hosts)
         return self._selected[play.id][1]
+
+
+def _rendered_ahead(renderer: Renderer, play: Play) -> Any:
+    """Render the play's `hosts`, but run no program, and use up no random value of a plan. Raises NotAhead."""
+    token = AHEAD.set(True)
+    try:
+        with inputs.view().continuation()(None):
+            return renderer.value(play.hosts)
+    finally:
+        AHEAD.reset(token)
 
 
 def _has_template(play: Play) -> bool:
