@@ -14,6 +14,7 @@ from pyplay.planning.render.document import document_of
 from pyplay.planning.render.plan_text import PlanText
 from pyplay.playbook.action_table import all_traits
 from pyplay.remote.module_utils.secret_names import names_secret
+from pyplay.report.diffs import diff_text
 from pyplay.report.output import Output
 from pyplay.report.secret_files import SecretFiles
 from pyplay.templating.secrets import SecretTexts
@@ -27,7 +28,7 @@ def shown(action, arguments, verdict=Verdict.ACTION, resources=(), **fields):
     calls = (Call(module=action, args={}, resources=resources),)
     step = Step(address="a", name="Task", action=action, arguments=arguments, verdict=verdict, calls=calls, **fields)
     plan = Plan(hosts={"h": HostPlan(steps=(step,))})
-    document = document_of(plan, lambda value: value, str, SecretFiles(SecretTexts()))
+    document = document_of(plan, lambda value: value, diff_text, SecretFiles(SecretTexts()))
     assert "hush" not in json.dumps(document)
     parts = []
     PlanText(Output(parts.append, parts.append, verbosity=1)).write(document)
@@ -92,6 +93,14 @@ def test_the_known_part_of_an_unknown_attribute_is_shown():
         "append: true",
         "",
     ]
+
+
+@pytest.mark.parametrize(("paths", "is_shown"), [(["/a.sources"], False), (["/a.asc", "/a.sources"], True)])
+def test_the_source_of_a_file_without_a_diff_is_shown(paths, is_shown):
+    files = tuple(Resource(id=ResourceId("path", path), change=Change.CREATE, after={"content": "1"}) for path in paths)
+    diffs = ({"before": "", "after": "Signed-By: /a.asc\n"},)
+    text = shown("deb822_repository", {"name": "a", "signed_by": "https://h/a"}, Verdict.CHANGE, files, diffs=diffs)
+    assert ("signed_by: https://h/a" in text) is is_shown
 
 
 @pytest.mark.long

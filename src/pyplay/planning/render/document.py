@@ -99,9 +99,8 @@ def _is_idle(step: Step) -> bool:
 def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool) -> dict[str, Any]:
     """Return the entry of `step`."""
     arguments = ShownArguments(step, hide)
-    # The text of a file is left to its diff, which knows what to hide. The diff of a checkout has only commits.
-    diff_has_text = "\n@@ " in diff and not traits_of(step.action).moving_source
-    with_text = not (diff_has_text or step.hides_diff or files.includes(file_names(step)))
+    # The text of a file is left to its diff, which knows what to hide.
+    with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))
     describe = partial(_resource, arguments=arguments, hide=None if step.private else hide, has_ledger=has_ledger)
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
@@ -138,6 +137,15 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": diff,
     }
+
+
+def _shows_all_text(step: Step, diff: str) -> bool:
+    """Whether `diff` covers each file that `step` writes. It lacks a downloaded key, and the files of a checkout."""
+    written = sum(
+        resource.id.kind == "path" and resource.changes and "content" in (*(resource.after or ()), *resource.unknown)
+        for resource in step.preview or step.resources
+    )
+    return diff.count("\n+++ after") >= max(written, 1) and not traits_of(step.action).moving_source
 
 
 def _role(step: Step) -> str:
