@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import socketserver
+import ssl
 import threading
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -12,6 +13,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from tls_site import certificate
 
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.lookups.url import url
@@ -25,9 +27,9 @@ LOGIN = "Basic " + base64.b64encode(b"me:secret").decode()
 
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
-        if self.path == "/moved":
+        if self.path.startswith("/moved"):
             self.send_response(302)
-            self.send_header("Location", "/plain")
+            self.send_header("Location", self.path.partition("?")[2] or "/plain")
             self.end_headers()
         elif self.path in ("/endless", "/endless-redirect"):
             self.send_response(200 if self.path == "/endless" else 302)
@@ -100,6 +102,18 @@ def test_status_is_the_failure(server: str) -> None:
 @pytest.mark.parametrize("follow", ["urllib2", "all", "safe", "yes"])
 def test_redirects_are_followed(server: str, follow: str) -> None:
     assert url([f"http://{server}/moved"], make_call(), follow_redirects=follow) == ["one", "two"]
+
+
+def test_the_options_of_tls_hold_after_a_redirect_from_http(server: str, tmp_path: Path) -> None:
+    cert, key = certificate(tmp_path, "localhost")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(cert, key)
+    secure = socketserver.TCPServer(("127.0.0.1", 0), Handler)
+    secure.socket = context.wrap_socket(secure.socket, server_side=True)
+    for _ in running(secure):
+        moved = f"http://{server}/moved?https://localhost:{secure.server_address[1]}/"
+        found = url([moved], make_call(), validate_certs=False), url([moved], make_call(), ca_path=str(cert))
+    assert found == (["one", "two"], ["one", "two"])
 
 
 def test_redirects_can_be_turned_off(server: str) -> None:

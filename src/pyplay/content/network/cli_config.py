@@ -1,6 +1,7 @@
 """Parse the CLI configuration of Terraform and OpenTofu (`.terraformrc`, `.tofurc`), which is JSON or HCL.
 
 Only blocks and literal values are supported. That is enough for credentials, registry URLs and `.terraform.lock.hcl`.
+python-hcl2 refuses the quoted attribute names that these files may have, and its errors list the tokens of its grammar.
 
 Source: the HCL native syntax specification (lexical elements, structural elements); Terraform's documentation of the
 CLI configuration file.

@@ -245,7 +245,8 @@ def open_url(request: Request) -> object:
     # Only the environment names proxies: asking macOS for its own can crash a forked process.
     handlers.append(urllib.request.ProxyHandler(urllib.request.getproxies_environment() if request.use_proxy else {}))
     try:
-        if request.url.startswith("https"):
+        has_options = request.context or request.ca_path or request.client_cert or request.ciphers
+        if request.url.startswith("https") or has_options or not request.validate_certs:  # http may redirect to https
             handlers.append(urllib.request.HTTPSHandler(context=request.context or _context(request)))
     except (OSError, ValueError) as error:
         raise RequestFailed("cannot set up TLS: %s" % error) from error
