@@ -8,6 +8,7 @@ import time
 from pyplay.remote.module_utils import download_names, files, foresight, phrases, urls
 
 TRAITS = {
+    "confidential": ("headers",),
     "makes": ("dest",),
     "touches": {
         "independent": True,

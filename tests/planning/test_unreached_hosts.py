@@ -67,3 +67,10 @@ def test_markdown_and_apply_name_them_too(pyplay):
     assert f"{summary}\nThe apply goes on, but stops each host that was not planned" in applied.out
     assert applied.code
     assert not (pyplay.root / "b").exists()
+
+
+@pytest.mark.parametrize("task", ["raw: 'true'", "script: run.sh"])
+def test_a_host_that_is_down_is_unreachable_also_for_a_task_without_a_module(pyplay, task):
+    pyplay.write({"site.yml": f"[{{hosts: all, gather_facts: false, tasks: [{task}]}}]", "run.sh": "true"})
+    planned = pyplay("plan", "-i", "127.0.0.1:1,", "site.yml")
+    assert (planned.code, "1 host unreachable" in planned.out) == (1, True)

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pyplay.source.shapes import Result
 
 TRAITS = {
+    "confidential": ("headers",),
     "passes_async": True,
     "result_keys": ("status", "url", "msg"),
     "touches": {"writes": ("dest",), "reads": ("src",)},

@@ -20,7 +20,14 @@ from pyplay.report.secret_files import SecretFiles
 from pyplay.templating.secrets import SecretTexts
 
 CHANGING = [row for row in all_traits() if (row.may_manage or row.runs_command) and builtin_table(row.name).options]
-SECRET_FOR_OTHER_REASONS = {"command stdin", "shell stdin", "expect responses", "debconf value"}
+SECRET_FOR_OTHER_REASONS = {
+    "uri headers",
+    "get_url headers",
+    "command stdin",
+    "shell stdin",
+    "expect responses",
+    "debconf value",
+}
 
 
 def shown(action, arguments, verdict=Verdict.ACTION, resources=(), **fields):
@@ -65,7 +72,7 @@ def test_each_option_of_each_module_is_shown_unless_it_is_secret(row):
         {"url": "https://auth:8443/x?api_key=hush&sig=hush&page=visible"},
         {"url": "https://h/visible/T1/hushAbCdEfGhIjKlMnOpQrSt"},
         {"url": Pending("r", "https://h/visible/(known after apply)?token=hush")},
-        {"headers": {"Authorization": "hush", "Cookie": "hush", "X-Other": "Bearer hush", "Accept": "visible"}},
+        {"headers": {"Authorization": "hush", "Cookie": "hush", "visible": "hush"}},
         {"body": {"users": [{"password": "hush", "name": "visible"}], "credentials": {"a": "hush"}}},
         {"body": '{"password": "hush \\" hush", "name": "visible"}'},
         {"body": "{'name': 'visible', 'api_key': 'hush'}"},

@@ -206,6 +206,9 @@ class ItemProbe:
     async def needs_no_probe(self, call: ActionCall) -> bool:
         """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
         task, args = call.task, call.args
+        # These two contact no host in check mode. One that is down must not pass for one that they will create.
+        if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:
+            await cast("TaskRemote", call.remote).reach()
         if not traits.always_runs(task, args):
             return traits_of(task.resolved_action).waits  # a plan never waits
         if unknown_in(args) is not None:
