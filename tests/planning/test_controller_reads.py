@@ -174,3 +174,9 @@ def test_a_plugin_that_opens_nothing_is_called_again(pyplay, writer):
     write(pyplay, tasks, {"wanted": "newer", "data/file": "old", "filter_plugins/size.py": plugin})
     assert "Ran outside the plan" in succeed(pyplay, "apply", "site.yml", "--auto-approve")
     assert (pyplay.root / "out").read_text() == "5"
+
+
+def test_a_task_that_undoes_a_fetch_is_listed(pyplay):
+    restore = {"name": "Restore", "copy": {"dest": f"{DATA}/file", "content": "old"}}
+    write(pyplay, [WRITERS["fetch"], restore], {"wanted": "new", "data/file": "old"})
+    assert "[Restore" in succeed(pyplay, "plan", "site.yml")

@@ -13,7 +13,7 @@ RECAP = re.compile(r"^\S+ +: ok=.*", re.MULTILINE)
 FAILED_TASK = re.compile(r"^TASK \[([\d.]+)\].*\nfatal:", re.MULTILINE)
 NAMED_TASK = re.compile(r"\[(task \d+\.)")
 CHANGED_TASK = re.compile(rf"^TASK {NAMED_TASK.pattern}.*\nchanged:", re.MULTILINE)
-UNDECIDED_TASK = re.compile(rf"^ +\? .*{NAMED_TASK.pattern}", re.MULTILINE)
+UNCERTAIN_TASK = re.compile(rf"^ +(?:\? |= .*, may change).*{NAMED_TASK.pattern}", re.MULTILINE)
 APPLY = ("apply", "--auto-approve")
 
 
@@ -64,6 +64,6 @@ def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, see
     if not has_commands:
         plan, _, run = output.partition("PLAY [")
         assert [task for task in CHANGED_TASK.findall(run) if task not in plan] == [], output
-        # Only of a task that the plan has listed as undecided may the details come as news.
+        # Only of a task that the plan has listed as uncertain may the details come as news.
         news = NAMED_TASK.findall(run.partition("but not shown as a change in the plan")[2])
-        assert set(news) <= set(UNDECIDED_TASK.findall(plan)), output
+        assert set(news) <= set(UNCERTAIN_TASK.findall(plan)), output

@@ -43,13 +43,17 @@ def reading_project(seed: int, *, commands: bool) -> Project:
     """
     random = Random(seed)
     present = ["w/a", "w/b"]
-    files: dict[str, Any] = dict.fromkeys([*present, "out/origin"], _OLD)
+    files: dict[str, Any] = dict.fromkeys([*present, "w/d", "out/origin"], _OLD)
     tasks: list[Task] = []
     for number in range(random.randint(4, 9)):
         kind = random.choice(("write", "write", "read", "read", "read", "pass on", "scratch"))
         source, text = random.choice(present), f"word: {random.choice(('old', f'new{number}', f'new{number}'))}"
         files[f"including{number}.j2"] = f"{{% include '{source}' %}}"
-        if kind == "write":
+        if kind == "write" and commands and random.random() < 0.3:
+            # An apply rightly stops if a command that claims to change nothing writes a file that a task manages.
+            present.append("w/d")
+            tasks.append({"shell": f"printf '{text}' > w/d", "changed_when": False})
+        elif kind == "write":
             present.append(f"w/{random.choice('abc')}")
             tasks += _writer(random, present[-1], text, commands=commands)
         elif kind == "scratch":
@@ -68,7 +72,7 @@ def reading_project(seed: int, *, commands: bool) -> Project:
 def _writer(random: Random, name: str, text: str, *, commands: bool) -> list[Task]:
     path, here, origin = _TOP + name, {"delegate_to": "localhost"}, f"{_TOP}out/origin"
     if commands and random.random() < 0.6:
-        return [{"shell": f"printf '{text}' > {name}", "changed_when": random.random() < 0.5, **here}]
+        return [{"shell": f"printf '{text}' > {name}", **here}]
     return random.choice([
         [{"copy": {"dest": path, "content": text}, **here}],
         [{"lineinfile": {"path": path, "regexp": "^word", "line": text, "create": True}, **here}],
@@ -90,7 +94,8 @@ def _reader(random: Random, source: str, dest: str, number: int) -> list[Task]:
         [{"set_fact": {"kept": value}}, put("{{ kept }}")],
         [put("{{ item }}", **{f"with_{lookup}": source})],
         [put("word: found", when=condition)],
-        [{"include_vars": source}, put("word: {{ word }}")],
+        # A plan cannot tell which variables a file that does not exist yet will replace, so each gets a new name.
+        [{"include_vars": {"file": source, "name": f"v{number}"}}, put(f"word: {{{{ v{number}.word }}}}")],
         [{random.choice(("copy", "template")): {"src": source, "dest": dest}}],
         [{"template": {"src": f"including{number}.j2", "dest": dest}}],
         [{"copy": {"src": f"{{{{ lookup('first_found', ['w/c', '{source}']) }}}}", "dest": dest}}],

@@ -295,6 +295,14 @@ class ItemProbe:
         """Whether the plan lists a change to one of `source_paths`."""
         return bool(self.files.listed_writer_of(self.source_paths))
 
+    def is_overwritten(self, resources: Iterable[Resource]) -> bool:
+        """Whether a task such as `fetch` is listed as putting unknown content into the files of `resources`."""
+        if self.machine() != CONTROLLER:
+            return False
+        files, expected = self.files, self.forecast.expected
+        paths = (path for resource in resources for path in resource.writes if not path.endswith("/"))
+        return any(files.listed_writer_of([path]) not in ("", expected.writes(path)) for path in paths)
+
     def stale_source(self) -> Unknown | None:
         """Return an `Unknown` if only the apply can tell what the item finds at `source_paths`; otherwise None."""
         action = traits_of(self._item.task.resolved_action)

@@ -110,7 +110,7 @@ class Reevaluation:
     def _may_get_work(self) -> bool:
         """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
         step, expected = self._step, self._probe.forecast.expected
-        if step.replacement or self._probe.has_outdated_source():
+        if step.replacement or self._probe.has_outdated_source() or self._probe.is_overwritten(step.resources):
             return True
         return self._probe.outlook.is_open or any(has_new_source(each, expected) for each in step.resources)
 
