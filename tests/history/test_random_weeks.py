@@ -57,6 +57,7 @@ class Team:
         self.pyplay, self.random, self.url, self.top = pyplay, random, url, pyplay.root
         self.is_ok = {stage: dict.fromkeys(HOSTS, False) for stage in STAGES}
         self.names, self.story, self.user = ["site0.yml"], [], USERS[0]
+        self.misspelt = set()  # where a plain run has notified the missing handler, which outlasts a success
         files = {
             ".git/config": '[remote "origin"]\nurl = https://git.example.com/ops.git',
             "ansible.cfg": "[defaults]\ngathering = explicit\ntransport = local\nvault_password_file = note-pid",
@@ -101,6 +102,8 @@ class Team:
         done = self.start(command, stage, hosts, ending, victim)
         assert (done.code == 0) == (ending in COMPLETING), done
         self.is_ok[stage] |= {host: completes(host, ending, victim) for host in hosts}
+        if ending == "error" and not command:
+            self.misspelt.add((stage, victim))
         return ending
 
     def succeed(self, stage, hosts, command=()):
@@ -147,13 +150,17 @@ class Team:
         shutil.rmtree(self.state_of(self.user))
         self.story.append("its disk is gone")
 
+    def shows_completed(self, stage, row):
+        is_owed = (stage, row["host"]) in self.misspelt and row["pending_handlers"] == ["Nobody"]
+        return set(row["states"]) <= {"planned", "pending" if is_owed else "ok"}
+
     def check(self):
         """The last user asks first, and so sends what an outage or `kill -9` has kept back."""
         users = sorted(USERS, key=lambda user: user != self.user)
         for user, stage in zip(users, self.random.sample(STAGES, 2), strict=True):
             done = self.call(user, "status", "-i", stage, "--json")
             assert done.code == 0, done
-            shown = [(row["host"], row["states"] in (["ok"], ["planned"])) for row in json.loads(done.out)["rows"]]
+            shown = [(row["host"], self.shows_completed(stage, row)) for row in json.loads(done.out)["rows"]]
             assert shown == [*self.is_ok[stage].items()], "\n".join([*self.story, f"{user} asks about {stage}"])
 
 
