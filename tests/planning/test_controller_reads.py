@@ -180,3 +180,21 @@ def test_a_task_that_undoes_a_fetch_is_listed(pyplay):
     restore = {"name": "Restore", "copy": {"dest": f"{DATA}/file", "content": "old"}}
     write(pyplay, [WRITERS["fetch"], restore], {"wanted": "new", "data/file": "old"})
     assert "[Restore" in succeed(pyplay, "plan", "site.yml")
+
+
+@pytest.mark.parametrize("reader", ["pipe", "filter-plugin"])
+def test_a_handler_reads_again_at_its_second_flush(pyplay, reader):
+    word = READERS[reader][1][0]["copy"]["content"]
+    notify = {"debug": {}, "changed_when": True, "notify": "Read"}
+    tasks = [notify, {"meta": "flush_handlers"}, WRITERS["copy"], notify, {"meta": "flush_handlers"}, out("word")]
+    write(pyplay, [], {"data/file": "old", "wanted": "new"})
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks}
+    pyplay.write({"site.yml": json.dumps([play | {"handlers": [{"name": "Read", "set_fact": {"word": word}}]}])})
+    succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert (pyplay.root / "out").read_text() == "new"
+
+
+def test_a_strict_apply_stops_at_a_template_that_a_command_has_rewritten(pyplay):
+    write(pyplay, [WRITERS["command"], *READERS["template"][1]], {"data/file": "old", "wanted": "new"})
+    done = pyplay("apply", "site.yml", "--auto-approve", "--strict")
+    assert (done.code, (pyplay.root / "out").exists()) == (6, False)

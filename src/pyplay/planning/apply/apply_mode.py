@@ -20,6 +20,7 @@ from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
 from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.record.task_recorder import RecordedTask
+from pyplay.planning.snapshot.assumed_sources import is_record_outdated
 from pyplay.playbook.addresses import stable_address
 from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.run_mode import RunMode, RunnableTask
@@ -60,7 +61,8 @@ class ApplyMode(RunMode):
             fresh.append(compute())
             return fresh[0]
 
-        result = super().read(call, compute_fresh)
+        is_outdated = call.effects.is_direct and is_record_outdated(call.question)
+        result = compute_fresh() if is_outdated else super().read(call, compute_fresh)
         if fresh and call.effects.is_direct:
             note_result(call.question, result)
         return result

@@ -18,7 +18,7 @@ from jinja2 import UndefinedError
 
 from pyplay.planning.predict.controller_files import ControllerFiles, Writer
 from pyplay.planning.predict.opened_files import collecting_signs
-from pyplay.planning.snapshot.assumed_sources import assume_result
+from pyplay.planning.snapshot.assumed_sources import assume_result, outdate_record
 from pyplay.planning.snapshot.replay_keys import CURRENT, NESTED, during, key_of
 from pyplay.source import inputs
 from pyplay.source.prefixes import short_name
@@ -81,7 +81,7 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
     earlier = _outcomes_in_task(call)
     if not (earlier and is_preview()):
         try:
-            return read_plainly(call, partial(_compute_if_final, call, compute, files))
+            return _read_anew(call, partial(_compute_if_final, call, compute, files))
         except _Provisional as raised:
             earlier.append(raised)
     outcome = earlier[-1]
@@ -94,6 +94,21 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
     if is_for_plugin or _is_fit_to_connect(call, outcome, files) or assume(Present(None, outcome.writer.doubt)):
         return outcome.result()
     return _refuse(call, outcome.writer.task)
+
+
+def _read_anew(call: Call, compute: Callable[[], Any]) -> Any:
+    """Like `read_plainly`, but do not rely on what a handler has recorded at an earlier flush."""
+    fresh: list[Any] = []
+
+    def compute_fresh() -> Any:
+        fresh.append(compute())
+        return fresh[0]
+
+    result = read_plainly(call, compute_fresh)
+    if fresh or is_preview():
+        return result
+    outdate_record(call.question)
+    return compute()
 
 
 def _refuse(call: Call, task: str) -> NoReturn:

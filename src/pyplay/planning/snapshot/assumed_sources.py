@@ -52,6 +52,16 @@ def is_other_result(question: inputs.Question, result: object) -> bool:
     return inputs.constant((_LABEL, question), bool) and not inputs.constant((_LABEL, question, result), bool)
 
 
+def outdate_record(question: inputs.Question) -> None:
+    """Record that the current task runs again, as a handler may, and that its recorded answer does not hold then."""
+    inputs.answer((_LABEL, question), lambda: True)
+
+
+def is_record_outdated(question: inputs.Question) -> bool:
+    """Whether the plan has called `outdate_record` at this place."""
+    return not isinstance(CURRENT.get(), Rehearsal) and inputs.answer((_LABEL, question), bool)
+
+
 def _states(path: str) -> list[str]:
     """Return the state of `path` by its time, which is quick to compare, and by its content."""
     return [_state(path, by_content=False), _state(path, by_content=True)]
