@@ -116,7 +116,20 @@ def test_every_package_has_its_place() -> None:
 
 
 ROOMS = {
-    "planning": ("apply", "predict", "lifecycle", "remove", "record", "file", "render", "snapshot", "model"),
+    "planning": (
+        "apply",
+        "predict",
+        "lifecycle",
+        "remove",
+        "edit",
+        "record",
+        "drift",
+        "calls",
+        "file",
+        "render",
+        "snapshot",
+        "model",
+    ),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "connection": ("ssh", "openssh", "login", "containers", "become"),
     "playset": ("argo", "sync", "rollout", "generators", "definition"),

@@ -181,7 +181,7 @@ PLACES = [
     # On the controller
     Place("the file of plan --out", NAMED, "planning/file/archive.py", "test_only_a_plan_is_replaced"),
     Place("the key file", OURS, "", "test_the_key_is_made_once_and_may_be_given_as_a_variable"),
-    Place("entries, by ledger forget, own and mv", NAMED, "planning/record/editing.py"),
+    Place("entries, by ledger forget, own and mv", NAMED, "planning/edit/editing.py"),
     Place("the destination of a fetch, or the file of a password lookup", NAMED,
           "actions/fetch.py plugins/tasks/action_host.py plugins/api/connection_programs.py "
           "templating/lookups/password.py"),

@@ -191,7 +191,7 @@ def test_a_recorded_run_loads_the_recording_code_only_for_new_calls(
     monkeypatch.setenv("PYPLAY_KEY_FILE", str(tmp_path / "key"))
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + f"    - ansible.builtin.copy: {{content: hello, dest: {tmp_path}/greeting}}\n")
-    recording = {"pyplay.planning.record.examine", "pyplay.planning.model.steps", "pyplay.ledger.claims"}
+    recording = {"pyplay.planning.calls.examine", "pyplay.planning.model.steps", "pyplay.ledger.claims"}
     assert recording <= imported("-i", "localhost,", "-c", "local", str(path))
     assert not recording & imported("-i", "localhost,", "-c", "local", str(path))
 

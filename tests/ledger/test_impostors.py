@@ -24,11 +24,11 @@ from pyplay.ledger.moves import move_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.ledger.writer import Writer
+from pyplay.planning.calls.routes import anchor_of, machine_identity_of
 from pyplay.planning.model.steps import Call, Step
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
-from pyplay.planning.record.routes import anchor_of, machine_identity_of
 from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:

@@ -12,9 +12,9 @@ from ledger_rows import FILE, machine_identity, report
 
 from pyplay.contract.messages import TaskResult
 from pyplay.ledger import intents
+from pyplay.planning.drift.state_reader import StateReader
 from pyplay.planning.record.attachments import Attachments, LedgerNotes
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
-from pyplay.planning.record.state_reader import StateReader
 
 if TYPE_CHECKING:
     from pyplay.ledger.claims import Report

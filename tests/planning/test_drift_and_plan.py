@@ -24,7 +24,7 @@ from pyplay.ledger.drift import watched_attributes
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.writer import Writer
-from pyplay.planning.record.state_reader import StateReader
+from pyplay.planning.drift.state_reader import StateReader
 from pyplay.playbook.action_table import all_traits, traits_of
 from pyplay.startup.dataclass import replace
 

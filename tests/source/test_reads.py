@@ -59,7 +59,7 @@ GENERAL = {
     "tasks/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
     "tasks/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "tasks/hosts/container_options.py": "the tables of engines",
-    "planning/record/secrecy.py": "the answers to private prompts, to encrypt them",
+    "planning/calls/secrecy.py": "the answers to private prompts, to encrypt them",
     "planning/predict/present_values.py": "the present value of a variable that a task is about to set",
     "plugins/api/variables.py": "what a plugin reads of its variables",
     "plugins/tasks/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",

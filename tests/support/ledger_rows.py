@@ -12,7 +12,7 @@ from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.store.sql import connect
-from pyplay.planning.record.routes import machine_identity_of
+from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.source import user_key
 
 if TYPE_CHECKING:

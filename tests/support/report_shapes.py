@@ -21,6 +21,7 @@ from pyplay.graph.model import Graph
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.ledger.writer import Writer
+from pyplay.planning.git import Git
 from pyplay.planning.model.basis import compare_with_ledger
 from pyplay.planning.model.codec import encode
 from pyplay.planning.model.forecast import Effect, Forecast
@@ -28,7 +29,6 @@ from pyplay.planning.model.removals import Orphans, RemovalAnswer, Status
 from pyplay.planning.model.replacements import Replacement
 from pyplay.planning.model.reports import reports_of
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
-from pyplay.planning.record.git import Git
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.protection import check_removals, check_tasks
 from pyplay.planning.remove.aliases import keep_shared

@@ -18,8 +18,8 @@ from hosts import LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
 from starts import run_command
 
 from pyplay.connection.open import Connector
+from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call
-from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.client import RunnerClient
 from pyplay.shipping.result import parse_result

@@ -19,11 +19,11 @@ from pyplay.ledger.locks import describe, is_dead, scope_lock
 from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
+from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.planning.drift.state_reader import SECRET, MachineState, StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
-from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
-from pyplay.planning.record.state_reader import SECRET, MachineState, StateReader, deciding_claim
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text

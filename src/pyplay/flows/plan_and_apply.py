@@ -152,7 +152,7 @@ def import_existing(
 ) -> tuple[Plan, list[LedgerEntry]]:
     """Plan `request`, and record the resources that exist already. Return the plan and their entries."""
     from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
-    from pyplay.planning.record.importing import record_existing  # noqa: PLC0415
+    from pyplay.planning.edit.importing import record_existing  # noqa: PLC0415
 
     with EarlyLocks("ledger import") as early:
         proposal, project, _ = propose(request, replace(caller, zygote=None), early)

@@ -12,7 +12,7 @@ PLANNING = (
     *LEDGER,
     "cryptography.hazmat.primitives.ciphers.aead",
     "tempfile",
-    "pyplay.planning.record.secrecy",
+    "pyplay.planning.calls.secrecy",
     "pyplay.planning.record.rule_records",
 )
 """Further modules that both the controller and workers need for a plan or an apply."""

@@ -5,7 +5,7 @@ machine says about itself. Its machine id and quoted host key, the *marks*, can 
 
 - An *anchor* is a fact about a connection that the machine cannot choose: the route that the controller dialled, or the
   host key that the machine proved to own.
-- A *machine identity* describes the machine that answered one call (see `planning.record.routes`).
+- A *machine identity* describes the machine that answered one call (see `planning.calls.routes`).
 - A *binding* is a digest of a machine identity's best anchor and its machine id. Each claim stores the binding of its
   report.
 - The *record* of a name holds the anchors and marks of its machine, and all bindings and routes that it has had.

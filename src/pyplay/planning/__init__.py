@@ -9,11 +9,14 @@ A sub-package imports only those below it:
     predict    makes a plan
     lifecycle  the task keyword `lifecycle`, and the modes of runs without a plan
     remove     prune, destroy and undo
+    edit       changes the ledger by hand
     record     finds out what tasks manage, and writes that to the ledger
+    drift      reads the present state of recorded resources
+    calls      module calls that report their resources
     file       saved plans
     render     a plan as JSON, text and Markdown
     snapshot   what a plan read on the controller, for its apply
-    model      the data that all of them share
+    model      the data and the facts about tasks that all of them share
 
 The *ledger* is the database of applied *resources*, such as files and packages. It holds a *claim* for each task that
 manages one. A *stack* is the claims of one playbook, and a *scope* is the machine or server that has the resource.

@@ -15,8 +15,8 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.declarations import Declaration, Declarations
 from pyplay.ledger.resources.entries import BadEntryError, resources_of
+from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.steps import Call
-from pyplay.planning.record.examine import Terms, examine
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -10,11 +10,11 @@ from hosts import drive
 from resource_cases import BUILDER, CALLS, UNTRIED, Caller, Machine, call_of, rows
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.planning.record.protocol import observing_call
+from pyplay.planning.calls.protocol import observing_call
 from pyplay.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
-    from pyplay.planning.record.examine import Finding
+    from pyplay.planning.calls.examine import Finding
 
 
 def claimed(finding: Finding) -> dict[ResourceId, Resource]:

@@ -9,8 +9,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.values import Pending, agrees, to_stored
-from pyplay.planning.record.conditions import truth_of
 from pyplay.plugins.api.standard import standard_environment
 from pyplay.source.text import Trusted
 from pyplay.templating.environment import TemplateEnvironment

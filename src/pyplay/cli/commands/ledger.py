@@ -26,7 +26,7 @@ from pyplay.ledger.locks import describe
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
-from pyplay.planning.record import editing
+from pyplay.planning.edit import editing
 from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
@@ -221,7 +221,7 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 def import_resources(**params: Any) -> int:
     """Record the current state of the existing resources that playbooks manage."""
     from pyplay.flows.plan_and_apply import import_existing  # noqa: PLC0415  # the other subcommands run no task
-    from pyplay.planning.record.importing import skipped_note  # noqa: PLC0415
+    from pyplay.planning.edit.importing import skipped_note  # noqa: PLC0415
 
     plan, entries = import_existing(o.request(params), o.caller(params), patterns=params["only"], own=params["own"])
     _print_entries("Imported", entries)

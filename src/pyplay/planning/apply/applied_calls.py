@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.planning.apply.intents import IntentWriter
 from pyplay.planning.apply.observations import inventory_of, may_write_anywhere
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
+from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call, Step, Verdict
-from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, has_same_state
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import refuse_ahead

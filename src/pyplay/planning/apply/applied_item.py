@@ -23,16 +23,16 @@ from pyplay.planning.apply.applied_calls import AppliedCalls
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import DeviceCheck
 from pyplay.planning.apply.observations import is_forced
-from pyplay.planning.apply.replacing import after_removal, begin_replacement
+from pyplay.planning.apply.removing_first import after_removal, begin_replacement
 from pyplay.planning.apply.rereads import Reread, reread_of
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
+from pyplay.planning.calls.examine import Terms, examine, find_unchanged
+from pyplay.planning.calls.protocol import observing_call
+from pyplay.planning.model import traits
 from pyplay.planning.model.removals import Status
 from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
-from pyplay.planning.record import traits
-from pyplay.planning.record.examine import Terms, examine, find_unchanged
 from pyplay.planning.record.item_recorder import ItemRecorder, contacts_host
-from pyplay.planning.record.protocol import observing_call
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
 from pyplay.source.blocking import refuse_ahead

@@ -27,9 +27,9 @@ from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.device_commands import changed_commands, configures_device
 from pyplay.planning.apply.observations import Observation, inventory_of, observations_of
-from pyplay.planning.record.direct_mode import DirectAccess
-from pyplay.planning.record.examine import Terms, examine
-from pyplay.planning.record.protocol import observing_call
+from pyplay.planning.calls.direct_mode import DirectAccess
+from pyplay.planning.calls.examine import Terms, examine
+from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.render.contradictions import edited_lines, halting_result
 from pyplay.planning.render.document import HIDDEN
 from pyplay.playbook.addresses import SEPARATOR

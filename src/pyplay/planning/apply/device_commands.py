@@ -23,9 +23,9 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionFailed
 from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS
+from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import content_diffs
-from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace

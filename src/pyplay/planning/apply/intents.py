@@ -2,6 +2,10 @@
 
 If the controller crashes just after a host has created a user, no result tells the ledger of that user. The next run
 finds the open intent, and asks the host what has happened. So an intent must be on disk before its call is sent.
+Recovery takes a resource that matches an intent for pyplay's own work. So a call that is never sent must have none.
+
+The intents for planned changes are taken from the plan. Any other call is first run in check mode, to learn what it
+will change.
 
 With *look-ahead*, a call is sent before the host's earlier tasks have ended, and may never be carried out. That is
 allowed only where the host will show afterwards whether it was.
@@ -13,19 +17,23 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, cast
 
+from pyplay.ledger.documents import update
+from pyplay.ledger.machines import recording_batch
 from pyplay.ledger.resources.model import Resource, text_digest
+from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call, Step, Verdict
-from pyplay.planning.record import announcing
 from pyplay.planning.record.claiming import may_manage
 from pyplay.source.blocking import refuse_ahead
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.guard import is_ahead
+from pyplay.tasks.task_run import NO_GATE
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable
 
     from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.planning.record.ledger_view import LedgerView
+    from pyplay.tasks.context import TaskContext
     from pyplay.tasks.lookahead.pipelines import CallPosition
     from pyplay.tasks.parts import RemoteCall
 
@@ -62,9 +70,7 @@ class IntentWriter:
             # Tie the intents to the machine that answered the plan, since a host's name may come to mean another.
             binding = ledger_view.planned_binding(step.scope or host)
             bound = tuple(replace(each, binding=binding) for each in calls)
-            return announcing.announce(
-                ledger_view, host, replace(step, address=self._item.task.address, key=key, calls=bound)
-            )
+            return _announce(ledger_view, host, replace(step, address=self._item.task.address, key=key, calls=bound))
 
         if is_ahead() and _only_writes_content(planned):
             # Leave the write to look-ahead, which does it before it sends the call.
@@ -98,9 +104,9 @@ class IntentWriter:
     async def _announce_probed(self, call: RemoteCall, ledger_view: LedgerView) -> None:
         """Find out in check mode what `call` will change, and write the intents."""
         recorder = self._recorder
-        if probe := await announcing.probe(self._item.context, call):
+        if probe := await _probe(self._item.context, call):
             recorder.note_machine(probe, call.remote.destination.connection)
-            await announcing.announce(ledger_view, str.__str__(self._item.host), recorder.predicted_step(call, probe))
+            await _announce(ledger_view, str.__str__(self._item.host), recorder.predicted_step(call, probe))
 
 
 def _only_writes_content(planned: Call) -> bool:
@@ -120,3 +126,33 @@ def _gets_new_content(resource: Resource) -> bool:
     old_digest = (resource.before or {}).get("content")
     new_digest = (resource.after or {}).get("content")
     return new_digest not in (None, _NO_CONTENT, old_digest)
+
+
+async def _probe(context: TaskContext, call: RemoteCall) -> Finding | None:
+    """Run a call in check mode, and return its result and resources. Return None if it would change nothing.
+
+    Raises NotAhead if look-ahead is evaluating the task early. The errors of `Remote.module` propagate.
+    """
+    if not call.remote.declares_resources(call.name):
+        return None
+    # Look-ahead starts a task before the previous one has ended, but the probe must see what that one has done.
+    refuse_ahead()
+    # Bypass the task's gate, through which look-ahead sees its calls. It would mistake the probe for the real call,
+    # and would send later tasks before the real call.
+    remote = context.remote(replace(call.remote.request, gate=NO_GATE, check_mode=True, diff=False, background=None))
+    finding = await examine(remote, call.name, call.args, Terms(identify=True), blobs=call.options.get("blobs"))
+    return finding if any(resource.changes for resource in finding.resources) else None
+
+
+def _announce(ledger_view: LedgerView, host: str, step: Step) -> Awaitable[None]:
+    """Write the intents of `step`, a task's predicted changes, unless its machine may be an impostor.
+
+    Raises LedgerError.
+    """
+    ledger, machine = ledger_view.ledger, step.scope or host
+    # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
+    for identity in ledger_view.machines.unreported.get(machine, ()):
+        update(ledger, partial(recording_batch, ledger, {machine: identity}, replaces=False))
+    reports = ledger_view.reports_of(host, step)
+    ledger_view.note_intents(host, step.address, reports)
+    return ledger_view.intent_writer.add(reports)

@@ -15,7 +15,7 @@ from jinja2 import TemplateSyntaxError, nodes
 
 from pyplay.contract import outcome
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.planning.record.conditions import truth_of
+from pyplay.planning.model.conditions import truth_of
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.compiler.codegen import parse_expression

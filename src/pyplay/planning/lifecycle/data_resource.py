@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionRefused
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.calls.examine import Finding
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.examine import Finding
 from pyplay.playbook.action_table import DATA
 
 if TYPE_CHECKING:

@@ -27,12 +27,12 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
+from pyplay.planning.calls.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
 from pyplay.planning.lifecycle.data_resource import data_finding
 from pyplay.planning.lifecycle.item_actions import ItemActions, StopError
 from pyplay.planning.model.replacements import CREATE_FIRST
-from pyplay.planning.record.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.planning.record.item_recorder import KNOWN_FINDING, ItemRecorder
 from pyplay.planning.record.task_recorder import RecordedTask
 from pyplay.playbook.action_table import DATA, traits_of

@@ -19,10 +19,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.model import CONTROLLER
+from pyplay.planning.calls.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, STATE_READERS, take_marks
+from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy, may_manage
-from pyplay.planning.record.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, STATE_READERS, take_marks
-from pyplay.planning.record.routes import machine_identity_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.pipelines import CallPosition
@@ -59,7 +59,7 @@ class RecordMode(RunMode):
 
             return with_rules(run, self._ledger_view)
         if run.play.vars_prompt:
-            from pyplay.planning.record.secrecy import protect_prompt_answers  # noqa: PLC0415  # few plays prompt
+            from pyplay.planning.calls.secrecy import protect_prompt_answers  # noqa: PLC0415  # few plays prompt
 
             protect_prompt_answers(run.play, run.base)
         return _ReportingTask(run, self._ledger_view) if may_manage(task.resolved_action) else run
@@ -169,7 +169,7 @@ class _ReportingItem:
 
     def _take_report(self, call: RemoteCall, result: Result) -> None:
         """Remove the host's report from the `result` of a finished call, and record the call."""
-        from pyplay.planning.record.examine import finding_in  # noqa: PLC0415
+        from pyplay.planning.calls.examine import finding_in  # noqa: PLC0415
 
         recorder = self._recorder_for(call)
         finding = finding_in(call.remote, call.name, call.args, result)
@@ -194,7 +194,7 @@ class _ReportingItem:
 
         Later tasks may already have run. If the call would now change something, or fails, the next run records it.
         """
-        from pyplay.planning.record.examine import Terms, examine  # noqa: PLC0415
+        from pyplay.planning.calls.examine import Terms, examine  # noqa: PLC0415
 
         remote = self._item.context.remote(replace(call.remote.request, gate=NO_GATE, check_mode=True, diff=False))
         with suppress(HostUnreachable, RunnerError):
@@ -213,7 +213,7 @@ class _ReportingItem:
 
 def _find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Awaitable[Mapping[int, object]]:
     """Ask the host about all files of a recursive `copy` at once. This wrapper only delays the import."""
-    from pyplay.planning.record.examine import find_unchanged  # noqa: PLC0415
+    from pyplay.planning.calls.examine import find_unchanged  # noqa: PLC0415
 
     return find_unchanged(remote, name, calls)
 

@@ -11,14 +11,14 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.diagnostics.errors import PlaybookError
+from pyplay.planning.calls.routes import anchor_of, route_of
+from pyplay.planning.calls.secrecy import holds_secret
+from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.claiming import may_destroy
-from pyplay.planning.record.conditions import any_of
 from pyplay.planning.record.protected_calls import check_unprotected
-from pyplay.planning.record.routes import anchor_of, route_of
-from pyplay.planning.record.secrecy import holds_secret
 from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable
 from pyplay.source.shapes import Result, is_list
 from pyplay.source.text import Trusted, origin_of

@@ -11,10 +11,10 @@ import os
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change
+from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, UNSEEN, Effect
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.predict.controller_files import LISTED_WRITES
-from pyplay.planning.record import traits
 from pyplay.playbook.action_table import traits_of
 from pyplay.source import inputs
 from pyplay.source.booleans import read_boolean

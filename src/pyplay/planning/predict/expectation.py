@@ -20,6 +20,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN
 from pyplay.planning.model.steps import WHOLE_TASK, Expectation, Step
 from pyplay.planning.predict.predicted_results import facts_changed_by
@@ -27,7 +28,6 @@ from pyplay.planning.predict.present_values import present_result, with_loop_var
 from pyplay.planning.predict.read_only_tasks import is_declared, suggested_declaration
 from pyplay.planning.predict.reevaluation import Outcome, Reach, Reevaluation, facts_of
 from pyplay.planning.record.claiming import may_destroy
-from pyplay.planning.record.conditions import any_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template

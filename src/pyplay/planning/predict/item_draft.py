@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import UNSEEN
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.effects import Effects
@@ -18,7 +19,6 @@ from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.predicted_results import ResultShape
 from pyplay.planning.predict.present_values import value_before
 from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
-from pyplay.planning.record import traits
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.tasks.arguments import render_arguments

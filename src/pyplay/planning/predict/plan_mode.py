@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.contract import outcome
 from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
 from pyplay.planning.predict.controller_files import ControllerFiles
@@ -34,7 +35,6 @@ from pyplay.planning.predict.present_values import with_loop_variables
 from pyplay.planning.predict.probed_item import ItemProbe
 from pyplay.planning.predict.reevaluation import Reach
 from pyplay.planning.record.attachments import steps_of
-from pyplay.planning.record.conditions import any_of
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.record.task_recorder import TaskRecorder
 from pyplay.playbook.action_table import traits_of

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract import outcome
 from pyplay.contract.uncertainty import Uncertainty
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model.conditions import evaluate_conditions
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
-from pyplay.planning.record.conditions import evaluate_conditions
 from pyplay.source.shapes import Result
 from pyplay.tasks.parts import Conditions
 from pyplay.templating.unknowns.value import Unknown

@@ -31,6 +31,9 @@ from pyplay.diagnostics.errors import (
     TemplateError,
     UndefinedError,
 )
+from pyplay.planning.calls.examine import find_unchanged
+from pyplay.planning.model import traits
+from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, Forecast
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
@@ -45,9 +48,6 @@ from pyplay.planning.predict.probed_step import conclude_probe
 from pyplay.planning.predict.probes import Judgement, judge
 from pyplay.planning.predict.undecided_probes import with_probes
 from pyplay.planning.predict.undecided_step import leave_undecided, undecided_step
-from pyplay.planning.record import traits
-from pyplay.planning.record.conditions import truth_of
-from pyplay.planning.record.examine import find_unchanged
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of

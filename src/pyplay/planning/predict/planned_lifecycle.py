@@ -35,11 +35,11 @@ from pyplay.templating.unknowns.value import Unknown
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.planning.calls.examine import Finding
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.planned_conditions import PlannedConditions
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.planning.predict.probes import Judgement
-    from pyplay.planning.record.examine import Finding
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.source.shapes import Result
     from pyplay.tasks.parts import ItemParts, RunAttempts

@@ -13,9 +13,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.kinds import KINDS
+from pyplay.planning.calls.protocol import CERTAIN
+from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import OPAQUE, Forecast
-from pyplay.planning.record import traits
-from pyplay.planning.record.protocol import CERTAIN
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import ResultView, is_map
 from pyplay.startup.dataclass import dataclass

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.contract import outcome
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.planning.record.conditions import truth_of
+from pyplay.planning.model.conditions import truth_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup
 from pyplay.source.shapes import is_list, is_map

@@ -21,13 +21,13 @@ from pyplay.actions.registry import action_of
 from pyplay.contract.outcome import add_standard_keys
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.calls.examine import Terms, examine
+from pyplay.planning.model import traits
+from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.predict.probed_item import run_with_known_content
 from pyplay.planning.predict.probes import content_diffs, without_known_content
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.undecided_probes import can_ask_host, extra_call, tolerating_errors
-from pyplay.planning.record import traits
-from pyplay.planning.record.conditions import truth_of
-from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
 from pyplay.source import inputs
 from pyplay.source.booleans import may_be_true, read_boolean

@@ -23,14 +23,14 @@ from pyplay.actions.registry import action_of
 from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, BecomeError, TemplateError
+from pyplay.planning.calls.examine import Finding, Terms, examine
+from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
 from pyplay.planning.model.steps import CONTROLLER, may_keep_content
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
-from pyplay.planning.record import traits
-from pyplay.planning.record.examine import Finding, Terms, examine
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind

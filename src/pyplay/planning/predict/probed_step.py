@@ -15,6 +15,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import NEW_FACTS
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import to_stored
@@ -28,7 +29,6 @@ from pyplay.planning.predict.probes import (
     without_known_content,
     without_stale_values,
 )
-from pyplay.planning.record import traits
 from pyplay.planning.record.item_recorder import uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import refuse_ahead

@@ -20,8 +20,8 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
+from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.traits import interfering_task, is_read, is_really_skipped
 from pyplay.source.shapes import ResultView, is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.predictions import LACKS, PossibleObjects

@@ -18,8 +18,8 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.planning.model import traits
 from pyplay.planning.predict.read_only_commands import only_reads
-from pyplay.planning.record import traits
 from pyplay.playbook.action_table import traits_of
 from pyplay.tasks.keywords import flag
 from pyplay.templating.unknowns.value import unknown_in

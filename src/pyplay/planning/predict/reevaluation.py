@@ -12,10 +12,10 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear, restarts
 from pyplay.planning.predict.probes import has_new_source
-from pyplay.planning.record.conditions import truth_of
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup

@@ -18,10 +18,10 @@ from pyplay.actions.files import Content
 from pyplay.actions.registry import action_of
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.resources.bounds import cost_of_keeping
+from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.forecast import ABSENT, SILENT, Effect
 from pyplay.planning.model.steps import CONTROLLER, Call
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup
 from pyplay.startup.dataclass import replace

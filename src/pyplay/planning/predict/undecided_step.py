@@ -12,11 +12,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, altered_facts
 from pyplay.planning.predict.read_only_tasks import is_declared
-from pyplay.planning.record import traits
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import refuse_ahead

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import CONTROLLER
-from pyplay.planning.record.routes import route_of
+from pyplay.planning.calls.routes import route_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
 from pyplay.templating.scope import unwrapped

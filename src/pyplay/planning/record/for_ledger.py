@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import ENVIRONMENT
+from pyplay.planning.calls.secrecy import Secrecy, holds_secret, without_diff
+from pyplay.planning.drift.file_texts import SentText
+from pyplay.planning.model.traits import never_changed
 from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.file_texts import SentText
-from pyplay.planning.record.secrecy import Secrecy, holds_secret, without_diff
-from pyplay.planning.record.traits import never_changed
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
 from pyplay.source import inputs
@@ -28,8 +28,8 @@ from pyplay.templating.syntax import is_template
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.planning.calls.examine import Finding
     from pyplay.planning.model.steps import Call
-    from pyplay.planning.record.examine import Finding
     from pyplay.source.shapes import JsonObject
     from pyplay.tasks.item_run import ItemRun
 

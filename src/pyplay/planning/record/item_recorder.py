@@ -21,14 +21,14 @@ from pyplay.connection.kinds import DEVICE_ACTIONS, DEVICE_KINDS
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
 from pyplay.ledger.resources.bounds import cost_of_keeping
+from pyplay.planning.calls.examine import JOB_STATUS, Check, Finding, Terms, examine
+from pyplay.planning.calls.protocol import CANDIDATES, IDS
 from pyplay.planning.model.steps import CONTROLLER, Call, Step, Verdict
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy
-from pyplay.planning.record.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.planning.record.for_ledger import step_fields, text_to_save, with_secrets_marked
 from pyplay.planning.record.protected_calls import check_unprotected
-from pyplay.planning.record.protocol import CANDIDATES, IDS
 from pyplay.planning.snapshot.replay_keys import ReplayKey
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import RESULT_READERS

@@ -24,8 +24,8 @@ from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
+from pyplay.planning.calls.routes import identity_key
 from pyplay.planning.record.attachments import notes_of, steps_of
-from pyplay.planning.record.routes import identity_key
 from pyplay.source.read_log import LOG, ReadLog
 from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property

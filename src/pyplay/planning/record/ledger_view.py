@@ -25,11 +25,11 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.drift.file_texts import SentText
     from pyplay.planning.model.steps import Step
-    from pyplay.planning.record.applied_calls import AppliedCalls
-    from pyplay.planning.record.file_texts import SentText
     from pyplay.planning.record.intent_writer import IntentWriter
     from pyplay.planning.record.protection import Protections
+    from pyplay.planning.record.recorded_answers import RecordedAnswers
     from pyplay.planning.record.recorded_ids import RecordedIds
     from pyplay.planning.record.rule_records import RuleRecords
     from pyplay.source.shapes import ModuleOptions
@@ -81,14 +81,14 @@ class LedgerView:
         return recorded_ids.RecordedIds(self.ledger, self.stack)
 
     @cached_property
-    def _applied_calls(self) -> AppliedCalls:
-        from pyplay.planning.record import applied_calls  # noqa: PLC0415  # only `--no-refresh` needs it
+    def _recorded_answers(self) -> RecordedAnswers:
+        from pyplay.planning.record import recorded_answers  # noqa: PLC0415  # only `--no-refresh` needs it
 
-        return applied_calls.AppliedCalls(self.ledger, self.stack)
+        return recorded_answers.RecordedAnswers(self.ledger, self.stack)
 
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """For `--no-refresh`, return the resources that the task `claimant` has applied with `args`, if still valid."""
-        return self._applied_calls.resources_of(machine, claimant, args)
+        return self._recorded_answers.resources_of(machine, claimant, args)
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
         """Whether the ledger already records this call of the task `caller`."""
@@ -158,7 +158,7 @@ class LedgerView:
             return None
         texts = ()
         if new_reports and (sent := {digest: text for task in tasks for digest, text in task.texts.items()}):
-            from pyplay.planning.record.file_texts import blobs_for  # noqa: PLC0415
+            from pyplay.planning.drift.file_texts import blobs_for  # noqa: PLC0415
 
             texts = tuple(blobs_for(new_reports, sent, self._saved_texts, self.ledger.codec))
         return LedgerNotes(tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts)

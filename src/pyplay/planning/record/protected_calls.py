@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.actions.base import ActionRefused
 from pyplay.ledger.model import Key
+from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.record.claiming import machine_behind
-from pyplay.planning.record.examine import Terms, examine
 from pyplay.planning.record.protection import destruction_of
 from pyplay.playbook.action_table import traits_of
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.ledger.resources.cloud import ById, texts_at
 from pyplay.ledger.resources.declarations import has_any_value
-from pyplay.planning.record.protocol import IDS
+from pyplay.planning.calls.protocol import IDS
 from pyplay.source.blocking import refuse_ahead
 
 if TYPE_CHECKING:

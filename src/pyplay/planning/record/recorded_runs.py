@@ -17,8 +17,8 @@ from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.projects import record_project
+from pyplay.planning.git import git_of
 from pyplay.planning.modes import plain_mode
-from pyplay.planning.record.git import git_of
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.last_wanted import ClaimId, WantingRun, wanted_document
 from pyplay.planning.record.ledger_recorder import LedgerRecorder

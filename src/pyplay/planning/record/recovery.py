@@ -18,15 +18,15 @@ from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
-from pyplay.planning.record.direct_calls import call_hosts
+from pyplay.planning.calls.direct_calls import call_hosts
+from pyplay.planning.drift.state_reader import MachineState, StateReader
 from pyplay.planning.record.pending_handlers import in_ledger, notifications
-from pyplay.planning.record.state_reader import MachineState, StateReader
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import DirectAccess, DirectCall
+    from pyplay.planning.calls.direct_mode import DirectAccess, DirectCall
     from pyplay.run.project import Project
 
 _SECONDS_OUTSIDE_INVENTORY = 60

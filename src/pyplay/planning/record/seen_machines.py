@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_other_machine, is_proven, updated
-from pyplay.planning.record.routes import connection_variables_of, identity_key
+from pyplay.planning.calls.routes import connection_variables_of, identity_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

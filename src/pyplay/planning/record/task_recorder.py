@@ -11,9 +11,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.planning.calls.secrecy import protect_prompt_answers
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.item_recorder import ItemRecorder, replay_key_of
-from pyplay.planning.record.secrecy import protect_prompt_answers
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.task_run import TaskHooks, TaskRun
 

@@ -18,10 +18,10 @@ from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
+from pyplay.planning.calls.examine import Finding, Terms, examine
+from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import Call
-from pyplay.planning.record.examine import Finding, Terms, examine
-from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.rules import module_of
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace

@@ -31,7 +31,7 @@ from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.planning.record.git import Git
+    from pyplay.planning.git import Git
     from pyplay.planning.remove.loaded_tasks import LoadedTasks
     from pyplay.planning.remove.open_tasks import OpenTasks
     from pyplay.planning.remove.remover import Remover

@@ -13,10 +13,10 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Ownership
+from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Verdict
-from pyplay.planning.record.git import git_of
 from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.memberships import with_revocations
 from pyplay.planning.remove.order import in_order, needs_of

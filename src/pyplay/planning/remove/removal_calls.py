@@ -25,9 +25,9 @@ from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.resources.entries import BadEntryError
 from pyplay.ledger.resources.kept import PLACE
+from pyplay.planning.calls.examine import place_of
+from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
-from pyplay.planning.record.examine import place_of
-from pyplay.planning.record.protocol import IDS
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.order import users_of
@@ -54,7 +54,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import DirectAccess
+    from pyplay.planning.calls.direct_mode import DirectAccess
     from pyplay.source.shapes import JsonObject
 
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split

@@ -193,7 +193,7 @@ class Remover:
         requested = _by_machine(removal for removal in removals if removal.changes)
         if not requested:
             return
-        from pyplay.planning.record.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
+        from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.planning.remove.removal_calls import RemovalCall  # noqa: PLC0415
 
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:

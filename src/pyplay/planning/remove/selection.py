@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
-from pyplay.planning.record.editing import matching_entries
+from pyplay.planning.edit.editing import matching_entries
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.location import is_other_project, root_of
+from pyplay.planning.edit.editing import matching_entries
 from pyplay.planning.model.removals import Disposition
-from pyplay.planning.record.editing import matching_entries
 from pyplay.planning.remove.dispositions import other_claims
 
 if TYPE_CHECKING:

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Any
 import pyplay
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
+from pyplay.planning.calls.protocol import readers_of
 from pyplay.planning.model.removals import Disposition, Neighbours, Obstacle, Removal, RemovalAnswer, Status
-from pyplay.planning.record.protocol import readers_of
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, with_loss
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.undo_data import applied_and_former

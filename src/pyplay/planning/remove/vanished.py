@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.git import Git
+    from pyplay.planning.git import Git
     from pyplay.planning.record.read_records import ReadRecord
     from pyplay.planning.remove.trace import Trace
     from pyplay.run.project import Project

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.planning.edit.editing import matches
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.record.editing import matches
 from pyplay.playbook.addresses import SEPARATOR, stable_address
 
 if TYPE_CHECKING:

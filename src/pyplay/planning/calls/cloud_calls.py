@@ -25,7 +25,7 @@ from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.ledger.resources.entries import BadEntryError, resources_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Attributes, Change
-from pyplay.planning.record.protocol import CANDIDATES, CERTAIN, IDS
+from pyplay.planning.calls.protocol import CANDIDATES, CERTAIN, IDS
 from pyplay.source.blocking import refuse_ahead
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
@@ -35,8 +35,8 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.resources.model import Resource
+    from pyplay.planning.calls.protocol import Finding
     from pyplay.planning.model.steps import Call
-    from pyplay.planning.record.protocol import Finding
     from pyplay.source.shapes import ModuleOptions, Result
 
     _Entry = dict[str, Any]

@@ -18,10 +18,10 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.machines import bindings_of, is_reached, may_use
 from pyplay.ledger.model import ENVIRONMENT
+from pyplay.planning.calls.examine import Terms, examine
+from pyplay.planning.calls.protocol import observing_call
+from pyplay.planning.calls.routes import anchor_of, machine_identity_of
 from pyplay.planning.model.removals import OWNER
-from pyplay.planning.record.examine import Terms, examine
-from pyplay.planning.record.protocol import observing_call
-from pyplay.planning.record.routes import anchor_of, machine_identity_of
 from pyplay.playbook.model import Task
 from pyplay.source.shapes import JsonObject, Result, is_list
 from pyplay.source.text import Computed

@@ -18,8 +18,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
-from pyplay.planning.model.values import to_stored
-from pyplay.planning.record.protocol import (
+from pyplay.planning.calls.protocol import (
     AS_APPROVED,
     CONTRADICTED,
     EACH,
@@ -34,7 +33,8 @@ from pyplay.planning.record.protocol import (
     readers_of,
     take_marks,
 )
-from pyplay.planning.record.routes import machine_identity_of
+from pyplay.planning.calls.routes import machine_identity_of
+from pyplay.planning.model.values import to_stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
@@ -164,7 +164,7 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
         return await _examine(remote, name, args, terms, **call_options)
 
     # The module's entry in `resources.yml` says that a cloud gives its resources their ids. That takes several calls.
-    from pyplay.planning.record.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
+    from pyplay.planning.calls.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         options: dict[str, Any] = call_options if real else {"check_mode": True}
@@ -183,7 +183,7 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
     declaration = None if traits_of(name).name else cast("TaskRemote", remote).declaration(name)
     if declaration is None or not declaration.by_id or not declaration.by_id.get("place"):
         return None
-    from pyplay.planning.record.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
+    from pyplay.planning.calls.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         return _examine(remote, name, args, Terms(), check_mode=not real)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import Key
-from pyplay.planning.record.examine import Terms, examine
+from pyplay.planning.calls.examine import Terms, examine
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_list
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import DirectAccess
+    from pyplay.planning.calls.direct_mode import DirectAccess
     from pyplay.source.shapes import ModuleOptions
 
     Probe = Mapping[ResourceId, Resource] | str  # the resources of a repeated call, or why there are none

@@ -16,10 +16,10 @@ from pyplay.ledger.locks import Locks, scope_lock
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.writer import Writer
+from pyplay.planning.edit.editing import check_each_matches, matches
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.reports import planned_reports
 from pyplay.planning.model.steps import Verdict
-from pyplay.planning.record.editing import check_each_matches, matches
 from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.planning.record.sources import sources_digest

@@ -72,7 +72,7 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
     variables = _without_empty(variables)
     if variables == stored:
         return variables
-    from pyplay.planning.record.secrecy import holds_secret  # noqa: PLC0415
+    from pyplay.planning.calls.secrecy import holds_secret  # noqa: PLC0415
 
     return {name: value for name, value in variables.items() if not holds_secret(value, secrets)}
 

@@ -16,7 +16,7 @@ from pyplay.diagnostics.model import AD_HOC
 from pyplay.engine.context import Observer
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
-from pyplay.planning.record.direct_mode import ANSWER, DirectCall, DirectMode, as_options
+from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
 from pyplay.startup.dataclass import dataclass, replace

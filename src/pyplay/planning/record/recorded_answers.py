@@ -35,7 +35,7 @@ class _RecordedCall(NamedTuple):
     is_in_effect: bool
 
 
-class AppliedCalls:
+class RecordedAnswers:
     """The calls that the tasks of one playbook (`stack`) have last applied."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:

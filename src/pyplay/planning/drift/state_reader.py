@@ -27,10 +27,10 @@ from pyplay.ledger.drift import NO_DIFF, contents_by_stack, drifted_attributes, 
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.planning.record.examine import Terms, examine, place_of
-from pyplay.planning.record.file_texts import MAX_BYTES, applied_text, diff_with_host
-from pyplay.planning.record.protocol import IDS, observing_call
-from pyplay.planning.record.repeated_calls import (
+from pyplay.planning.calls.examine import Terms, examine, place_of
+from pyplay.planning.calls.protocol import IDS, observing_call
+from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
+from pyplay.planning.drift.repeated_calls import (
     ONLY_A_PLAN,
     SECRET,
     WOULD_CHANGE,
@@ -50,8 +50,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.record.direct_mode import DirectAccess
-    from pyplay.planning.record.repeated_calls import Probe
+    from pyplay.planning.calls.direct_mode import DirectAccess
+    from pyplay.planning.drift.repeated_calls import Probe
 
 
 _NOT_REPORTED = "its module does not report it"

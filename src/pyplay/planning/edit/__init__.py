@@ -1,0 +1,1 @@
+"""Change the ledger by hand: the subcommands of `pyplay ledger`."""
