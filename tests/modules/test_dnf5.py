@@ -19,6 +19,7 @@ case "$*" in
 *"repo list") printf 'repo id  repo name\nbase     Base\n' ;;
 *--assumeno*foo-1*)
     printf 'Downgrading:\n foo noarch 0:1-1 base 1.0 KiB\n'; echo 'Operation aborted by the user.' >&2; exit 1 ;;
+*refused) printf 'Installing:\n refused noarch 0:1-1 base 1.0 KiB\n'; echo 'Rpm transaction failed.' >&2; exit 1 ;;
 *locked) echo "$*" >>"$0.log"; echo 'Failed to obtain rpm transaction lock.' >&2; exit 1 ;;
 *) echo "$*" >>"$0.log" ;;
 esac
@@ -107,3 +108,8 @@ def test_lists(module, commands):
     assert module("dnf5", list="repos")["results"] == [{"repoid": "base", "state": "enabled"}]
     assert [each["nevra"] for each in module("dnf5", list="foo")["results"]] == ["0:foo-2-1.noarch"]
     assert not commands()
+
+
+def test_a_failed_transaction_fails_the_task(module, commands):
+    result = module("dnf5", name="refused")
+    assert (result["failed"], result["msg"]) == (True, "Rpm transaction failed.")

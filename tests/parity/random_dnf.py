@@ -33,6 +33,9 @@ class World:
             for version in VERSIONS:
                 packages[f"{name}-{version}"] = common + self._headers(name) * (rng.random() < 0.3)
             packages[f"{name}-{rng.choice(VERSIONS)}"] += ["Epoch: 1"] * (rng.random() < 0.2)
+        scripts = random.Random(f"scripts {seed}")
+        for package in scripts.sample(sorted(packages), 8) if seed % 4 == 2 else ():
+            packages[package].append(scripts.choice(["%pre", "%preun", "%post", "%postun"]))
         packages |= {f"{name}-{version}": [] for name in ("node", "npm") for version in VERSIONS}
         build(top / "base", packages)
         build(top / "extra", {f"{name}-3.0": [] for name in NAMES})

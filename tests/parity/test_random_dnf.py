@@ -104,7 +104,7 @@ def compare(args, way, world, core, tmp_path):
     assert ours == theirs, f"{way} {args} on {world.installed}\ncore: {their_message}\npyplay: {our_message}"
 
 
-@pytest.mark.parametrize("seed", seeds([*range(20), 80166, 80216, 80268], 80))
+@pytest.mark.parametrize("seed", seeds([*range(30), 80166, 80216, 80268], 80))
 def test_a_drawn_call_ends_as_under_ansible_core(seed, world_of, core, tmp_path):
     world, rng = world_of(seed // EXAMPLES_PER_WORLD), random.Random(seed)
     compare(draw_call(rng, world), rng.choice(["check", "apply", "apply", "run", "run", "run"]), world, core, tmp_path)

@@ -21,7 +21,8 @@ def use_own_database(home, monkeypatch):
 def build(directory, packages):
     """Build `NAME-VERSION.rpm` for each `NAME-VERSION` in `packages`, which maps it to more header lines.
 
-    Each has the file /opt/NAME. One rpmbuild makes all packages of a version.
+    Each has the file /opt/NAME. A line such as `%pre` gives it that script, which fails.
+    One rpmbuild makes all packages of a version.
     """
     directory.mkdir(exist_ok=True)
     versions = defaultdict(dict)
@@ -35,7 +36,9 @@ def build(directory, packages):
         lines += ["%description", "%install", "mkdir -p %{buildroot}/opt", "cd %{buildroot}/opt"]
         lines += [f"touch {' '.join(members)}"]
         for name, headers in members.items():
-            lines += [f"%package -n {name}", "Summary: x", "AutoReqProv: no", *headers, f"%description -n {name}"]
+            tags = [header for header in headers if not header.startswith("%")]
+            lines += [f"%package -n {name}", "Summary: x", "AutoReqProv: no", *tags, f"%description -n {name}"]
+            lines += [f"{script} -n {name} -p <lua>\nerror('no')" for script in headers if script not in tags]
             lines += [f"%files -n {name}", f"/opt/{name}"]
         spec = directory.parent / "all.spec"
         spec.write_text("\n".join([*lines, ""]))

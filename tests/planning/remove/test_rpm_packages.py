@@ -22,6 +22,7 @@ KERNEL = ["Provides: installonlypkg(kernel)"]
 def repository(tmp_path_factory):
     directory = tmp_path_factory.mktemp("rpm") / "repository"
     packages = {"kernel-1": KERNEL, "kernel-2": KERNEL, "sudo-1": ["Requires: pam"], "gcc-1": ["Requires: cpp"]}
+    packages |= {"pre-1": ["%pre", "Requires: cpp"], "preun-1": ["%preun"], "post-1": ["%post"]}
     build(directory, packages | {"pam-1": [], "cpp-1": [], "make-1": [], "make-2": []})
     index(directory, {"dev": {"gcc": "mandatory"}})
     return directory
@@ -40,15 +41,15 @@ class Host:
     def dnf(self, *words):
         return run("dnf", "-y", "-c", self.conf, "--installroot", self.root, "--releasever=9", *words)
 
-    def command(self, *words):
+    def command(self, *words, code=0):
         done = self.pyplay(*words, "--auto-approve")
-        assert done.code == 0, done.out + done.err
+        assert done.code == code, done.out + done.err
         return done.out
 
-    def apply(self, *calls):
+    def apply(self, *calls, code=0):
         tasks = [{"name": "Packages", "dnf": each | self.options} for each in calls]
         self.pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
-        return self.command("apply", "site.yml", "--prune")
+        return self.command("apply", "site.yml", "--prune", code=code)
 
 
 @pytest.fixture
@@ -103,3 +104,20 @@ def test_a_plan_of_0_4_that_creates_a_second_kernel_is_applied(host):
     terms = {"survey": "pyplay.remote.module_utils.resources.rpm.Packages", "approved": approved}
     args = host.options | {"name": "kernel", "state": "latest", "_ansible_terms": terms}
     assert call(module["run"], module["OPTIONS"], args)["_resources"][0]["change"] == "update"
+
+
+def test_a_refused_installation_fails_and_what_came_with_it_is_recorded(host):
+    assert "failed for pre-1-1.noarch. Error in PREIN" in host.apply({"name": ["pre", "post"]}, code=2)
+    assert installed(host.root) == ["cpp-1", "kernel-1", "post-1"]
+    host.command("destroy", "site.yml")
+    assert installed(host.root) == ["kernel-1"]
+
+
+@pytest.mark.parametrize("words", [("destroy", "site.yml"), ("undo", "last")], ids=" ".join)
+def test_a_refused_removal_fails_and_its_package_stays_in_the_ledger(host, words):
+    host.apply({"name": ["make", "post", "preun", "pam"]})
+    assert "failed for preun-1-1.noarch" in host.command(*words, code=2)
+    assert installed(host.root) == ["kernel-1", "preun-1"]
+    listed = host.pyplay("ledger", "list").out
+    assert "#preun:" in listed
+    assert "#make:" not in listed

@@ -77,6 +77,8 @@ class SurveyedRun:
             if result[LACKS][0] == "path":  # a plan knows the paths of earlier tasks by their identities
                 result[LACKS] = ["path", self.survey.paths.real(result[LACKS][1])]
             self.survey.revise_for_missing(self.targets, result)
+        elif not check:
+            self.survey.revise_for_failure(self.targets)
         for target in self.targets if check and self.module.terms.get("measure") else ():
             if target.wanted is None and target.identity + "/" in target.writes:
                 _measure(target)

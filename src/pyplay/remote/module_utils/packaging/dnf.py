@@ -31,7 +31,8 @@ def ask(module: object, request: dict, clock: object = time) -> dict:
     - `explicit`: those that a user has asked for, at least among the removed ones.
     - `named`: for each name, those in `before` and `installed` that it stands for.
 
-    A backend that fails answers with `error` and `details` instead; see `_fail`.
+    A backend that fails answers with `error` and `details` instead; see `_fail`. If a part of the transaction may
+    have been carried out, it adds the `attempt`: the answer that success would have had. That goes into `module.notes`.
     """
     names = _PROGRAMS[_BACKENDS.get(request["use_backend"], request["use_backend"])]
     program = next(filter(None, map(module.find_program, names)), None)
@@ -45,6 +46,7 @@ def ask(module: object, request: dict, clock: object = time) -> dict:
         if "error" not in answer:
             return answer
         if answer["error"] != "lock" or clock.monotonic() >= deadline:
+            module.notes["attempt"] = answer.get("attempt")
             _fail(module, answer["error"], answer["details"])
         clock.sleep(1)
 

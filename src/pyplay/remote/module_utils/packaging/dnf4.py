@@ -15,6 +15,7 @@ from typing import Any
 
 if __name__ == "__main__":
     import dnf.module.module_base
+    import libdnf.transaction
 
 NOT_UPDATED = "Packages providing %s not installed due to update_only specified"
 
@@ -252,6 +253,15 @@ def check_signature(base: Any, package: Any) -> None:
         raise RequestError("signature", [str(package), reason])
 
 
+def transact(base: Any) -> list:
+    """Run the transaction, and return what has failed. dnf raises nothing if a package's script refuses."""
+    progress, messages = dnf.callback.TransactionProgress(), []
+    progress.error = messages.append
+    base.do_transaction(progress)
+    failed = [str(item) for item in base.transaction if item.state == libdnf.transaction.TransactionItemState_ERROR]
+    return ["the transaction failed for %s." % ", ".join(sorted(failed)), *messages] if failed else []
+
+
 def change(base: Any, request: dict) -> dict:
     """Resolve the request, and carry out its transaction unless this is check mode."""
     before = base.sack.query(flags=dnf.query.hawkey.IGNORE_EXCLUDES).installed().run()
@@ -275,8 +285,9 @@ def change(base: Any, request: dict) -> dict:
         base.download_packages(new)
         for package in new:
             check_signature(base, package)
-        if not request["download_only"]:
-            base.do_transaction()
+        failures = [] if request["download_only"] else transact(base)
+        if failures:
+            return {"error": "other", "details": failures, "attempt": answer}
     return answer
 
 

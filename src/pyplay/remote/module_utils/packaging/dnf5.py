@@ -88,6 +88,7 @@ class Dnf5:
         self.module, self.request = module, request
         self.argv = [program, *common_arguments(request)]
         self.notes, self.new, self.old = [], [], []
+        self.output = ""  # of the latest command
 
     def answer(self) -> dict:
         """Return the answer to the request, also if it fails."""
@@ -100,6 +101,7 @@ class Dnf5:
 
     def _call(self, *arguments: str) -> str:
         rc, out, err = self.module.run_command([*self.argv, *arguments])
+        self.output = out
         missing = ["No package %s available." % name for name in _NO_MATCH.findall(out + "\n" + err)]
         if rc == 0 or ("--assumeno" in arguments and "Operation aborted by the user" in err):
             self.notes += missing
@@ -143,14 +145,20 @@ class Dnf5:
 
     def _change(self) -> dict:
         request, before = self.request, self._query("--installed")
-        if request["name"] == ["*"] and request["state"] == "latest":
-            meant = {}
-            self._transact("upgrade", [])
-        else:
-            meant = {spec: self._matches(spec, before) for spec in request["name"]}
-            (self._remove if request["state"] == "absent" else self._install)(meant, before)
+        upgrades_all = request["name"] == ["*"] and request["state"] == "latest"
+        meant = {} if upgrades_all else {spec: self._matches(spec, before) for spec in request["name"]}
+        try:
+            if upgrades_all:
+                self._transact("upgrade", [])
+            else:
+                (self._remove if request["state"] == "absent" else self._install)(meant, before)
+        except RequestError as error:
+            return {"error": error.args[0], "details": error.args[1], "attempt": self._summary(meant, before)}
+        return self._summary(meant, before)
+
+    def _summary(self, meant: dict, before: list) -> dict:
         members = [package for package in self.new if "group/module" in package.reason]
-        identify = str if request["state"] == "absent" else _slot
+        identify = str if self.request["state"] == "absent" else _slot
         named = {}
         for spec, matches in meant.items():
             wanted = set(map(identify, matches + members if spec.startswith("@") else matches))
@@ -210,9 +218,12 @@ class Dnf5:
         if command == "upgrade":
             flags += ["--" + kind for kind in ("bugfix", "security") if request[kind]]
         is_dry = request["check"] or (request["download_only"] and request["state"] == "absent")
-        new, old = read_table(self._call("--assumeno" if is_dry else "-y", command, *flags, *specs))
-        self.new += new
-        self.old += old
+        try:
+            self._call("--assumeno" if is_dry else "-y", command, *flags, *specs)
+        finally:
+            new, old = read_table(self.output)
+            self.new += new
+            self.old += old
 
 
 def _slot(package: Package) -> tuple:

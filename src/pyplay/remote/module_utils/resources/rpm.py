@@ -21,6 +21,14 @@ def parse(root, nevra):
     return _identity(root, name, architecture), version
 
 
+def installed_in(module, directory):
+    """Return the NEVRAs of the packages in an installroot, which is "" for the host itself. Raises ModuleFailed."""
+    if directory and not os.path.isdir(directory):  # rpm would create it
+        return []
+    argv = ["rpm", "--root", directory or "/", "-qa", "--qf", "%|ARCH?{%{NEVRA}}|\\n"]  # keys have no architecture
+    return module.run_command(argv, check=True)[1].split()
+
+
 def _identity(root, name, architecture="noarch"):
     return "%s%s:%s" % (root, name, os.uname().machine if architecture == "noarch" else architecture)
 
@@ -63,7 +71,8 @@ class Packages(Survey):
             requested.update(named or ([_identity(self.root, name)] if plain else []))
         sides = {identity: (before.get(identity),) * 2 for identity in requested}
         if self.present:
-            sides.update(dict.fromkeys(requested.difference(before), (None, {})))
+            expected = {} if self.module.check_mode else None
+            sides.update(dict.fromkeys(requested.difference(before), (None, expected)))
             requested -= old.keys() - new.keys()  # another package replaces them
         sides.update({identity: (old[identity], None) for identity in old})
         sides.update({identity: (before.get(identity), new[identity]) for identity in new})
@@ -71,10 +80,20 @@ class Packages(Survey):
         for identity in sorted(sides):
             targets.append(self._package(identity, *sides[identity], implied=identity not in requested))
 
+    def revise_for_failure(self, targets):
+        """Add what a failed transaction has changed nevertheless, such as the dependencies of a refused package."""
+        attempt = self.module.notes.get("attempt")
+        if not attempt:
+            return
+        now = set(installed_in(self.module, self.root[:-1]))
+        came, went = now.intersection(attempt["installed"]), set(attempt["removed"]) - now
+        if came or went:
+            self.module.notes["answer"] = dict(attempt, installed=came, removed=went)
+            self.revise(targets, {})
+
     def _answer_after_failure(self):
         """Return what is known if dnf lacks one of the packages: which of the others are installed."""
-        argv = ["rpm", "--root", self.root[:-1] or "/", "-qa", "--qf", "%{NEVRA}\\n"]
-        installed = list(filter(_NEVRA.match, self.module.run_command(argv)[1].split()))
+        installed = installed_in(self.module, self.root[:-1])
         return {"before": installed, "installed": (), "removed": (), "named": {}}
 
     def _follow_plan(self, sides, answer):

@@ -75,6 +75,9 @@ class Survey:
     def revise_for_missing(self, targets, result):
         """Like `revise`, but for a module that failed in check mode because something it needs does not exist yet."""
 
+    def revise_for_failure(self, targets):
+        """Like `revise`, but for a real run that failed, and may have done a part of its work."""
+
     def pin(self, values):
         """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""
 

@@ -24,7 +24,7 @@ _NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)$", re.MULTIL
 def undo(context, items):
     """Remove the packages in `items`, and return an outcome for each.
 
-    They are removed all at once, because they may depend on each other. An outcome is DONE, GONE or a LeftInPlace. For
+    They are removed all at once, because they may depend on each other. An outcome is DONE, GONE or an exception. For
     a package that was removed but not purged, it is a message that says why.
     """
     manager = Dpkg(context) if items[0]["module"] == "apt" else Rpm(context, items)
@@ -214,7 +214,7 @@ class Rpm:
         if not os.path.exists(self.options.get("conf_file", "")):
             self.options["conf_file"] = None
         self.versions = {}
-        for nevra in self._query("-a"):
+        for nevra in rpm.installed_in(context.module, self.root):
             self.versions.setdefault(self._identity(nevra), []).append(nevra)
 
     def _run(self, *arguments):
@@ -289,5 +289,9 @@ class Rpm:
     def remove(self, to_remove):
         """Remove packages, and return the outcomes. rpm saves configuration files that were edited."""
         if not self.context.check:
-            dnf.remove(self.context.module, self._nevras(to_remove), self.options, False)
+            try:
+                dnf.remove(self.context.module, self._nevras(to_remove), self.options, False)
+            except ModuleFailed as error:  # rpm goes on with the others if the script of one package refuses
+                staying = set(map(self._identity, rpm.installed_in(self.context.module, self.root)))
+                return {identity: error if identity in staying else DONE for identity in to_remove}
         return dict.fromkeys(to_remove, DONE)
