@@ -350,6 +350,7 @@ def test_the_key_of_a_repository_is_imported_and_checked(module, repository, key
     subprocess.run(["rpmsign", *(f"--define={macro}" for macro in macros), "--addsign", package], check=True)
     subprocess.run(["gpgconf", "--homedir", tmp_path / "gpg", "--kill", "all"], check=False)
     subprocess.run(["createrepo_c", "-q", tmp_path / "repo"], check=True)
+    (tmp_path / "root").mkdir()
     options = {"installroot": tmp_path / "root", "conf_file": tmp_path / "dnf.conf", "releasever": "1"}
     (tmp_path / "dnf.conf").write_text(CONF.format(top=tmp_path))
     assert "is not installed" in module("dnf", name="baz", **options)["msg"]
@@ -374,3 +375,10 @@ def test_a_lock_is_reported_and_a_plugin_may_print(module, repository, tmp_path)
 def test_a_glob_installs_its_other_matches(run_dnf: RunDnf) -> None:
     run_dnf(name="bar")
     assert both(run_dnf, name="ba*") == ["Installed: baz-1.0-1.noarch"]
+
+
+@pytest.mark.parametrize("name", ["dnf", "dnf5"])
+@pytest.mark.parametrize("check", [False, True])
+def test_a_missing_installroot_is_refused(module, tmp_path, name, check):
+    assert "is not a directory" in module(name, name="foo", installroot=tmp_path / "root", check=check)["msg"]
+    assert not (tmp_path / "root").exists()

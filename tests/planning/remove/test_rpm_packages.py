@@ -121,3 +121,14 @@ def test_a_refused_removal_fails_and_its_package_stays_in_the_ledger(host, words
     listed = host.pyplay("ledger", "list").out
     assert "#preun:" in listed
     assert "#make:" not in listed
+
+
+def test_an_earlier_task_may_make_the_installroot(host):
+    root = host.root.with_name("other")
+    tasks = [{"file": {"path": str(root), "state": "directory"}}]
+    tasks += [{"dnf": host.options | {"name": "gcc", "installroot": str(root)}}]
+    host.pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+    assert host.pyplay("plan", "site.yml").code == 0
+    assert not root.exists()
+    host.command("apply", "site.yml")
+    assert installed(root) == ["cpp-1", "gcc-1"]

@@ -110,13 +110,16 @@ def _request(module: object) -> dict:
         module.fail("autoremove needs state=absent, or no state", rc=1, results=[])
     if args["conf_file"] and not os.access(args["conf_file"], os.R_OK):
         module.fail("cannot read conf_file %s" % args["conf_file"], lacks=("path", args["conf_file"]), results=[])
+    root = os.path.abspath(args["installroot"])
+    if not os.path.isdir(root):
+        module.fail("installroot %s is not a directory; create it first" % root, lacks=("path", root), results=[])
     return dict(
         args,
         check=module.check_mode,
         state=state or ("absent" if args["autoremove"] else "present"),
         best=args["best"] if args["nobest"] is None else not args["nobest"],
         list={"updates": "upgrades", "repositories": "repos"}.get(args["list"], args["list"]),
-        installroot=os.path.abspath(args["installroot"]),
+        installroot=root,
         use_backend=args.get("use_backend", "dnf5"),
         **{option: split_commas(args[option]) for option in _LISTS},
     )
