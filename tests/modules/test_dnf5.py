@@ -65,6 +65,7 @@ def test_the_table_is_read():
     new, old = dnf5.read_table(TABLE)
     assert list(map(str, new)) == ["foo-2.0-1.noarch", "gcc-1:3.0-1.x86_64"]
     assert list(map(str, old)) == ["foo-1.0-1.noarch"]
+    assert old[0].reason == "foo-2.0-1.noarch"
 
 
 @pytest.mark.parametrize(

@@ -125,6 +125,8 @@ class Writer:
             if previous is not None and index is not None:
                 previous = index.condense(previous, report.claim.claimant)
             entries[key] = self._apply_report(previous, report, transaction)
+            if _succeeds_what_existed(report, entries):  # that is an upgrade under another name
+                entries[key] = replace(entries[key], ownership=Ownership.ADOPTED)
             if index is not None:
                 index.update(entries[key], report.claim.claimant)
             self._update_file_content(entries, report)
@@ -139,7 +141,7 @@ class Writer:
 
     def _read(self, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
         """Read the entries that `reports` may change. The result may include other entries, too."""
-        keys = {key for report in reports for key in (report.key, file_of(report)) if key}
+        keys = {key for report in reports for key in (report.key, file_of(report), *_predecessors(report)) if key}
         secret_keys = {
             report.key for report in reports if IDENTITY in report.resource.secret or SELECTOR in report.resource.secret
         }
@@ -265,6 +267,17 @@ def _has_new_attributes(previous: LedgerEntry | None, entry: LedgerEntry) -> boo
         return True
     old, new = ({**(each.attributes or {}), "content": None} for each in (previous, entry))
     return old != new
+
+
+def _predecessors(report: Report) -> list[Key]:
+    """Return the keys of the resources whose place the resource of `report` has taken."""
+    identities = str(report.resource.kept.get("replaces", "")).splitlines()
+    return [Key(report.key.scope, report.key.kind, identity) for identity in identities]
+
+
+def _succeeds_what_existed(report: Report, entries: Mapping[Key, LedgerEntry]) -> bool:
+    """Whether the resource of `report` has taken the place of one that pyplay did not create."""
+    return any(key not in entries or entries[key].ownership is not Ownership.OWNED for key in _predecessors(report))
 
 
 def _removes_tree(resource: Resource) -> bool:

@@ -23,6 +23,7 @@ def repository(tmp_path_factory):
     directory = tmp_path_factory.mktemp("rpm") / "repository"
     packages = {"kernel-1": KERNEL, "kernel-2": KERNEL, "sudo-1": ["Requires: pam"], "gcc-1": ["Requires: cpp"]}
     packages |= {"pre-1": ["%pre", "Requires: cpp"], "preun-1": ["%preun"], "post-1": ["%post"]}
+    packages |= {"old-1": [], "new-1": ["Obsoletes: old < 2"]}
     build(directory, packages | {"pam-1": [], "cpp-1": [], "make-1": [], "make-2": []})
     index(directory, {"dev": {"gcc": "mandatory"}})
     return directory
@@ -132,3 +133,20 @@ def test_an_earlier_task_may_make_the_installroot(host):
     assert not root.exists()
     host.command("apply", "site.yml")
     assert installed(root) == ["cpp-1", "gcc-1"]
+
+
+@pytest.mark.parametrize(("words", "left"), [(("destroy", "site.yml"), "new-1"), (("undo", "last"), "old-1")], ids=str)
+def test_the_successor_of_a_package_that_was_there_counts_as_its_upgrade(host, words, left):
+    host.dnf("install", "old-1")
+    host.apply({"name": "old", "state": "latest"})
+    assert installed(host.root) == ["kernel-1", "new-1"]
+    host.command(*words)
+    assert installed(host.root) == ["kernel-1", left]
+
+
+def test_the_successor_of_a_package_that_pyplay_installed_is_pruned(host):
+    host.apply({"name": "old", "exclude": "new"})
+    host.apply({"name": "old", "state": "latest"})
+    assert installed(host.root) == ["kernel-1", "new-1"]
+    host.apply()
+    assert installed(host.root) == ["kernel-1"]

@@ -30,6 +30,7 @@ def ask(module: object, request: dict, clock: object = time) -> dict:
     - `installed`, `removed`: the transaction.
     - `explicit`: those that a user has asked for, at least among the removed ones.
     - `named`: for each name, those in `before` and `installed` that it stands for.
+    - `replaces`: for each of `installed`, those in `removed` that it makes obsolete.
 
     A backend that fails answers with `error` and `details` instead; see `_fail`. If a part of the transaction may
     have been carried out, it adds the `attempt`: the answer that success would have had. That goes into `module.notes`.

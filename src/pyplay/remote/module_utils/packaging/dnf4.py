@@ -253,6 +253,15 @@ def check_signature(base: Any, package: Any) -> None:
         raise RequestError("signature", [str(package), reason])
 
 
+def predecessors(base: Any, new: list, old: set) -> dict:
+    """Return the `old` packages that each of the `new` ones makes obsolete."""
+    coming, replaces = base.sack.query().filter(pkg=new), {}
+    for package in old:
+        for successor in coming.filter(obsoletes=[package]):
+            replaces.setdefault(str(successor), []).append(str(package))
+    return replaces
+
+
 def transact(base: Any) -> list:
     """Run the transaction, and return what has failed. dnf raises nothing if a package's script refuses."""
     progress, messages = dnf.callback.TransactionProgress(), []
@@ -277,6 +286,7 @@ def change(base: Any, request: dict) -> dict:
         "removed": [str(package) for package in old],
         "explicit": [str(package) for package in old if getattr(package, "reason", None) == "user"],
         "named": {name: [str(each) for each in meant if each in relevant] for name, meant in goal.meant.items()},
+        "replaces": predecessors(base, new, old),
         "notes": goal.notes,
     }
     if changed and not request["check"]:

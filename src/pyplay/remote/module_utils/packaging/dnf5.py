@@ -23,7 +23,7 @@ _LISTS = {
 
 
 class Package(NamedTuple):
-    """One version of a package. In a transaction, `reason` is the heading of its section."""
+    """One version of a package. In a transaction, `reason` is its heading, or the package that replaces it."""
 
     name: str
     epoch: str
@@ -48,7 +48,8 @@ def read_table(text: str) -> tuple:
         elif row and heading.startswith(("Installing", "Upgrading", "Downgrading", "Removing")):
             is_replaced, name, arch, epoch, version, release = row.groups()
             goes = is_replaced or heading.startswith("Removing")
-            (old if goes else new).append(Package(name, epoch, version, release, arch, "", heading))
+            reason = str(new[-1]) if is_replaced and new else heading
+            (old if goes else new).append(Package(name, epoch, version, release, arch, "", reason))
     return new, old
 
 
@@ -170,6 +171,7 @@ class Dnf5:
             "removed": [str(package) for package in self.old],
             "explicit": [str(package) for package in before if package.reason == "User"],
             "named": named,
+            "replaces": {new: [str(old) for old in self.old if old.reason == new] for new in map(str, self.new)},
             "notes": self.notes,
         }
 

@@ -46,6 +46,7 @@ class Packages(Survey):
         self.latest = args["state"] == "latest"
         self.has_side_effects = args["update_cache"] or args["download_only"]
         self.root = "" if args["installroot"] == "/" else self.paths.real(args["installroot"]) + "#"
+        self.replaces = {}  # the identities of the packages that each new one has made obsolete
         return []
 
     def _packages(self, nevras):
@@ -77,6 +78,8 @@ class Packages(Survey):
         sides.update({identity: (old[identity], None) for identity in old})
         sides.update({identity: (before.get(identity), new[identity]) for identity in new})
         self._follow_plan(sides, answer)
+        for nevra, obsolete in answer["replaces"].items():
+            self.replaces[parse(self.root, nevra)[0]] = sorted(self._packages(obsolete))
         for identity in sorted(sides):
             targets.append(self._package(identity, *sides[identity], implied=identity not in requested))
 
@@ -94,7 +97,7 @@ class Packages(Survey):
     def _answer_after_failure(self):
         """Return what is known if dnf lacks one of the packages: which of the others are installed."""
         installed = installed_in(self.module, self.root[:-1])
-        return {"before": installed, "installed": (), "removed": (), "named": {}}
+        return {"before": installed, "installed": (), "removed": (), "named": {}, "replaces": {}}
 
     def _follow_plan(self, sides, answer):
         """In the dry run of an apply, describe the same transaction as a plan of pyplay 0.4 does.

@@ -103,6 +103,9 @@ class UndoRecorder:
         return undo_data
 
     def _package_data(self, entry):
+        replaced = getattr(self.survey, "replaces", {}).get(entry["id"])
+        if replaced and entry["before"] is None:
+            return {"replaces": "\n".join(replaced)}
         database = getattr(self.survey, "database", None)  # dpkg's database as it was before the call
         if database and entry["before"] and self.module.check_mode and not entry.get("implied"):
             return {"unavailable": True} if database.unavailable(self.module, [entry["id"]]) else {}
