@@ -56,6 +56,11 @@ def parse_key_id(module):
     return text
 
 
+def name_of(key):
+    """Return the digits by which rpm knows a key."""
+    return key.fingerprint if key.version > 4 else key.key_id
+
+
 def installed_key_packages(module, rpm, wanted):
     """Return the names of the gpg-pubkey packages that hold the key `wanted`.
 
@@ -84,13 +89,16 @@ def run(module):
             keys = openpgp.keys_in(data)
         except ValueError as error:
             module.fail("%s is not a public key: %s" % (args["key"], error))
-        wanted = keys[0].fingerprint if keys[0].version > 4 else keys[0].key_id
+        wanted = name_of(keys[0])
     module.notes["key"] = wanted
     packages = installed_key_packages(module, rpm, wanted)
     if args["state"] == "absent":
         if packages and not module.check_mode:
             module.run_command([rpm, "--erase", "--allmatches"] + packages, check=True)
         return {"changed": bool(packages)}
+    # The first key decides whether the file is imported, but rpm then trusts all of them.
+    others = {name_of(key) for key in keys if not key.subkey} - {wanted}
+    module.notes["others"] = {name: bool(installed_key_packages(module, rpm, name)) for name in others}
     if packages:
         return {"changed": False}
     if data is None:

@@ -150,3 +150,25 @@ def test_the_successor_of_a_package_that_pyplay_installed_is_pruned(host):
     assert installed(host.root) == ["kernel-1", "new-1"]
     host.apply()
     assert installed(host.root) == ["kernel-1"]
+
+
+@pytest.mark.needs("gpg")
+def test_every_key_of_a_file_is_planned_and_pruned_unless_it_was_trusted(pyplay, monkeypatch):
+    home, file = pyplay.root / "home", pyplay.root / "keys.asc"
+    (home / ".rpmmacros").write_text(f"%_dbpath {home}/db\n")
+    monkeypatch.setenv("HOME", str(home))
+    gpg = ["gpg", "--batch", "--homedir", home, "--passphrase", ""]
+    for name in "abc":
+        run(*gpg, "--quick-gen-key", f"{name}@example.org", "rsa2048", "sign", "never")
+    run("gpgconf", "--homedir", home, "--kill", "all")
+    blocks = [run(*gpg, "--armor", "--export", f"{name}@example.org") for name in "abc"]
+    file.write_text(blocks[-1])
+    run("rpm", "--import", file)
+    before = run("rpm", "-qa")
+    file.write_text("".join(blocks))
+    pyplay.write({"site.yml": f"- hosts: localhost\n  gather_facts: false\n  tasks: [rpm_key: {{key: '{file}'}}]"})
+    assert "2 to create" in pyplay("apply", "site.yml", "--auto-approve").out
+    assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
+    assert run("rpm", "-qa") == before
+    assert pyplay("undo", "last", "--auto-approve").code == 0
+    assert len(run("rpm", "-qa").split()) == 3

@@ -85,9 +85,13 @@ class RpmKey(Survey):
     exact = False
 
     def revise(self, targets, result):
-        """Add the key, whose id the module has read."""
+        """Add the keys, whose ids the module has read."""
         identity, reads = self.module.notes["key"][-_SHORT_ID:], local_paths(self.args["key"])
         targets.append(Target.inferred("rpm_key", identity, self.present, result, reads=reads))
+        for name, was_trusted in sorted(self.module.notes.get("others", {}).items()):
+            if was_trusted or result["changed"]:
+                before = {} if was_trusted else None
+                targets.append(Target.between("rpm_key", name[-_SHORT_ID:], before, {}, reads=reads))
 
 
 class YumRepository(part.PartSurvey):
