@@ -21,7 +21,7 @@ def use_own_database(home, monkeypatch):
 def build(directory, packages):
     """Build `NAME-VERSION.rpm` for each `NAME-VERSION` in `packages`, which maps it to more header lines.
 
-    Each has the file /opt/NAME. A line such as `%pre` gives it that script, which fails.
+    Each has the configuration file /opt/NAME. A line such as `%pre` gives it that script, which fails.
     One rpmbuild makes all packages of a version.
     """
     directory.mkdir(exist_ok=True)
@@ -39,7 +39,7 @@ def build(directory, packages):
             tags = [header for header in headers if not header.startswith("%")]
             lines += [f"%package -n {name}", "Summary: x", "AutoReqProv: no", *tags, f"%description -n {name}"]
             lines += [f"{script} -n {name} -p <lua>\nerror('no')" for script in headers if script not in tags]
-            lines += [f"%files -n {name}", f"/opt/{name}"]
+            lines += [f"%files -n {name}", f"%config /opt/{name}"]
         spec = directory.parent / "all.spec"
         spec.write_text("\n".join([*lines, ""]))
         run("rpmbuild", "--quiet", "-bb", *(f"--define={macro}" for macro in macros), spec)

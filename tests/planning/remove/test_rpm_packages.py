@@ -172,3 +172,13 @@ def test_every_key_of_a_file_is_planned_and_pruned_unless_it_was_trusted(pyplay,
     assert run("rpm", "-qa") == before
     assert pyplay("undo", "last", "--auto-approve").code == 0
     assert len(run("rpm", "-qa").split()) == 3
+
+
+def test_a_prune_and_its_undo_say_where_edited_configuration_is(host):
+    host.apply({"name": "gcc"})
+    (host.root / "opt/gcc").write_text("edited")
+    for out in host.apply(), host.command("undo", "last", code=2):
+        assert "/opt/gcc.rpmsave" in out
+        assert "cpp.rpmsave" not in out
+    assert installed(host.root) == ["cpp-1", "gcc-1", "kernel-1"]
+    assert (host.root / "opt/gcc.rpmsave").read_text() == "edited"

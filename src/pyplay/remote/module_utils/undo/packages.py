@@ -6,6 +6,7 @@ on a package, so each removal is simulated first, and is made only if it affects
 An `item` describes one package to remove. `take_back` lists its keys.
 """
 
+import hashlib
 import os
 import re
 
@@ -18,6 +19,7 @@ from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
 _HOW_TO_PURGE = "--with-data purges it now, `dpkg --purge` later"
+_CONFIGURATION = re.compile(r"^\w*c\w* ([0-9a-f]+) (/.*)$", re.MULTILINE)  # flags, digest and path
 _NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)$", re.MULTILINE)
 
 
@@ -250,10 +252,23 @@ class Rpm:
             return identities
         return [identity for identity in identities if self.versions[identity][0] not in offered]
 
-    @staticmethod
-    def purged(_item: dict) -> str:
-        """Return "", because rpm deletes no data."""
-        return ""
+    def purged(self, item: dict) -> str:
+        """Return the edits of configuration files, which installing the package does not bring back, or ""."""
+        form = "[%{FILEFLAGS:fflags} %{FILEDIGESTS} %{FILENAMES}\\n]"
+        rows = _CONFIGURATION.findall(self._run("-q", "--qf", form, *self.versions[item["id"]])[1])
+        saved = [self.root + path + ".rpmsave" for digest, path in rows if self._is_edited(self.root + path, digest)]
+        return "its edited configuration, which rpm sets aside as %s" % ", ".join(saved) if saved else ""
+
+    def _is_edited(self, path: str, digest: str) -> bool:
+        """Whether a file differs from its package's, once the earlier items have been reverted."""
+        if not os.path.isfile(path):
+            return False
+        data = self.context.texts.get(path)
+        data = files.read_bytes(path) if data is None else data
+        bits = len(digest) * 4
+        if bits == 128:
+            return digest != files.md5_of(data)
+        return digest != hashlib.new("sha1" if bits == 160 else "sha%d" % bits, data).hexdigest()
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""
