@@ -3,9 +3,11 @@
 import json
 import os
 import runpy
+import subprocess
 from pathlib import Path
 
 import pytest
+from command_line import PYPLAY
 from rpm_repositories import PROGRAMS, build, index, installed, run, use_own_database
 
 from pyplay.remote.module_utils.module import call
@@ -15,6 +17,14 @@ pytestmark = [
     pytest.mark.needs(*PROGRAMS),
     pytest.mark.skipif(os.geteuid() != 0, reason="needs root"),
 ]
+# A plugin of dnf that kills the controller after the transaction, so that the call gets no answer.
+CUT_OFF = """import dnf, os
+class CutOff(dnf.Plugin):
+    name = "cut_off"
+    def transaction(self):
+        os.remove(__file__)
+        os.kill(int(open(os.path.dirname(__file__) + "/pid").read()), 9)
+"""
 KERNEL = ["Provides: installonlypkg(kernel)"]
 
 
@@ -47,9 +57,12 @@ class Host:
         assert done.code == code, done.out + done.err
         return done.out
 
-    def apply(self, *calls, code=0):
+    def write(self, *calls):
         tasks = [{"name": "Packages", "dnf": each | self.options} for each in calls]
         self.pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+
+    def apply(self, *calls, code=0):
+        self.write(*calls)
         return self.command("apply", "site.yml", "--prune", code=code)
 
 
@@ -182,3 +195,15 @@ def test_a_prune_and_its_undo_say_where_edited_configuration_is(host):
         assert "cpp.rpmsave" not in out
     assert installed(host.root) == ["cpp-1", "gcc-1", "kernel-1"]
     assert (host.root / "opt/gcc.rpmsave").read_text() == "edited"
+
+
+def test_the_dependencies_of_an_interrupted_apply_are_recovered(host):
+    host.pyplay.write({"plugins/cut_off.py": CUT_OFF})
+    host.conf.write_text(host.conf.read_text() + f"pluginpath={host.pyplay.root}/plugins\n")
+    host.write({"name": "gcc"})
+    argv = ["sh", "-c", 'echo $$ >plugins/pid; exec "$@"', "sh", *PYPLAY, "apply", "site.yml", "--auto-approve"]
+    subprocess.run(argv, cwd=host.pyplay.root, env=host.pyplay.environ, capture_output=True, check=False)
+    assert installed(host.root) == ["cpp-1", "gcc-1", "kernel-1"]
+    assert "intended" in host.pyplay("ledger", "list").out
+    host.command("destroy", "site.yml")
+    assert installed(host.root) == ["kernel-1"]

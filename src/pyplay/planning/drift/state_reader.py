@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.resources.model import Attributes, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
     from pyplay.planning.drift.repeated_calls import Probe
@@ -214,7 +214,7 @@ class StateReader:
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(record, identity, key, claims[key])}
         claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}
         # One call reads the machine's own resources by name.
-        if local_keys := {key.id: key for key in claims if key.scope == self.machine}:
+        if local_keys := {self._read_as(key, claims[key]): key for key in claims if key.scope == self.machine}:
             finding = await examine(connect(route, check_mode=True), *observing_call(local_keys), Terms())
             answer.observed |= {local_keys[each.id]: each.after for each in finding.resources if each.id in local_keys}
         # The rest, such as those in a cloud, need their own modules.
@@ -225,6 +225,14 @@ class StateReader:
                 if is_absent and await self._was_made_elsewhere(connect, key, claim):
                     del answer.observed[key]
                     answer.unprobed[key] = "it was made in another account or region"
+
+    def _read_as(self, key: Key, claim: Claim) -> ResourceId:
+        """Return the name by which the host is asked for a resource.
+
+        rpm answers for the intents of dnf, since a repeated call omits the dependencies that are installed by now.
+        """
+        is_from_dnf = key.kind == "package" and short_name(claim.module) in ("dnf", "dnf5")
+        return key.id._replace(kind="rpm") if self.of_intents and is_from_dnf else key.id
 
     async def _was_made_elsewhere(self, connect: DirectAccess, key: Key, claim: Claim) -> bool:
         """Whether the call of `claim` now leads to another part of its cloud than when it made the resource."""

@@ -11,6 +11,7 @@ SURVEYS = {
     "mount": "mount.Mount",
     "package": "deb.Packages",
     "part": "part.TextSurvey",
+    "rpm": "rpm.Database",
     "selection": "deb.Selection",
     "service": "service.Service",
     "sysctl": "sysctl.Parameter",

@@ -6,6 +6,7 @@ The identity is `NAME:ARCHITECTURE`, or `ROOT#NAME:ARCHITECTURE` if the task has
 import os
 import re
 from collections import Counter
+from functools import lru_cache
 
 from pyplay.remote.module_utils.packaging import dnf
 from pyplay.remote.module_utils.resources.survey import Survey
@@ -33,6 +34,28 @@ def _identity(root, name, architecture="noarch"):
     return "%s%s:%s" % (root, name, os.uname().machine if architecture == "noarch" else architecture)
 
 
+def _attributes(root, nevras):
+    """Return the attributes of each identity. Of versions that stand side by side, the highest counts."""
+    ordered = sorted(nevras, key=lambda nevra: [int(number) for number in re.findall(r"\d+", nevra)])
+    return {identity: {"version": version} for identity, version in (parse(root, each) for each in ordered)}
+
+
+class Database(Survey):
+    """Reads packages by their identities alone, to find out what an interrupted transaction has done."""
+
+    kind = "rpm"
+
+    @classmethod
+    def observer(cls, module):
+        """Read packages from one snapshot of each installroot."""
+
+        @lru_cache(maxsize=None)
+        def packages_in(directory):
+            return _attributes(directory and directory + "#", installed_in(module, directory))
+
+        return lambda identity: packages_in(identity.rpartition("#")[0]).get(identity)
+
+
 class Packages(Survey):
     """The survey for the modules `dnf` and `dnf5`. `noarch` counts as the host's own architecture."""
 
@@ -50,9 +73,7 @@ class Packages(Survey):
         return []
 
     def _packages(self, nevras):
-        """Return the attributes of each identity. Of versions that stand side by side, the highest counts."""
-        ordered = sorted(nevras, key=lambda nevra: [int(number) for number in re.findall(r"\d+", nevra)])
-        return {identity: {"version": version} for identity, version in (parse(self.root, each) for each in ordered)}
+        return _attributes(self.root, nevras)
 
     def revise(self, targets, result):
         """Add the named packages and their affected dependencies."""
