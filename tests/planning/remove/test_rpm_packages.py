@@ -207,3 +207,11 @@ def test_the_dependencies_of_an_interrupted_apply_are_recovered(host):
     assert "intended" in host.pyplay("ledger", "list").out
     host.command("destroy", "site.yml")
     assert installed(host.root) == ["kernel-1"]
+
+
+def test_an_incomplete_undo_counts_all_that_it_leaves(host):
+    host.dnf("install", "old-1", "make-1")
+    host.apply({"name": "*", "state": "latest"})
+    out = host.command("undo", "last", code=2)
+    assert "it leaves 4 resources changed" in out
+    assert "\\n" not in out

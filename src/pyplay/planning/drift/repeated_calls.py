@@ -64,7 +64,7 @@ class Prober:
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
             if str(finding.result.get("msg")).startswith("Local modifications exist"):
                 return f"it has local modifications, so {claim.module} fails"
-            return f"{claim.module} fails without its playbook"
+            return f"{claim.module} fails when its call is repeated; a plan may show why"
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
             return ONLY_A_PLAN  # such as the `archive` of git
         return {resource.id: resource for resource in reversed(finding.resources)}

@@ -40,7 +40,7 @@ _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 
 def failure(result: ResultView) -> RemovalAnswer:
     """Return the outcome of a call that failed."""
-    return RemovalAnswer(Status.FAILED, str(result.get("msg")).strip()[:MAX_REASON_LENGTH])
+    return RemovalAnswer(Status.FAILED, " ".join(str(result.get("msg")).split())[:MAX_REASON_LENGTH])
 
 
 def with_loss(change: Resource, loss: str) -> Resource:

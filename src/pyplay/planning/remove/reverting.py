@@ -134,11 +134,12 @@ def _has_undecryptable(removals: Sequence[Removal]) -> bool:
 def _left_changed(removals: Sequence[Removal], operation: str) -> int:
     """Return how many resources an undo does not bring back, or only in part, to what they were before the run.
 
-    A kept resource that no task named, such as a package's dependency, counts only if it is missing.
+    A kept resource that no task named, such as a package's dependency, does not by itself make an undo incomplete,
+    unless it is missing.
     """
     if operation != "undo":
         return 0
-    named = (removal for removal in removals if removal.returns or not (removal.claims and removal.is_implied))
-    kept = (removal for removal in named if removal.disposition is Disposition.KEEP and not removal.gone)
-    partly_restored = (removal for removal in removals if removal.disposition is Disposition.RESTORE and removal.reason)
-    return len([*kept, *partly_restored])
+    kept = [removal for removal in removals if removal.disposition is Disposition.KEEP and not removal.gone]
+    named = [removal for removal in kept if removal.returns or not (removal.claims and removal.is_implied)]
+    partly_restored = [removal for removal in removals if removal.disposition is Disposition.RESTORE and removal.reason]
+    return len(kept) + len(partly_restored) if named or partly_restored else 0
