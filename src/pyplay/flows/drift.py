@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.drift import EXISTS, drifted_attributes
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
@@ -233,3 +234,9 @@ def _document(
         "hosts": dict(sorted(machines.items())),
         "not_in_inventory": list(not_in_inventory),
     }
+
+
+def owners_of_stacks(project: Project) -> dict[str, list[str]]:
+    """Return by stack the projects that have applied it. Raises AuthorError."""
+    with closing(open_ledger(project)) as ledger:
+        return {document.name: document.body for document in ledger.documents(PROJECTS)}

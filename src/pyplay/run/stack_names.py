@@ -11,7 +11,7 @@ from pyplay.history.origin import playbook_identity
 from pyplay.source.project_roots import project_name
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from pyplay.history.rows import Playbook
     from pyplay.ledger.moves import Move
@@ -24,17 +24,26 @@ def playbook_name(project: Project, path: str) -> Playbook:
     return ("", stack) if stack and stack != identity[1] else identity
 
 
-def playbooks_of_stack(project: Project, stack: str) -> list[Playbook]:
-    """Return the names of the playbooks of `stack`. Raises LedgerError."""
+def playbooks_of_stack(project: Project, stack: str, owners: Sequence[str] = ()) -> list[Playbook]:
+    """Return the names of the playbooks of `stack`. Raises LedgerError.
+
+    `owners` are the projects that have applied it. A command that reads the whole ledger may run outside them.
+    """
     from pyplay.ledger.location import root_of  # noqa: PLC0415  # only beside a ledger
 
     root = root_of(project.settings, project.request)
+    is_ours = not owners or project_name(root) in owners
     if stack == project.settings.stack:  # all playbooks of the project share it
-        return [(project_name(root), "")]
-    paths = [str(root / part) for part in stack.split("+")]
-    if all(path.endswith((".yml", ".yaml")) or os.path.isfile(path) for path in paths):  # noqa: PTH113  # never raises
-        return [*map(playbook_identity, paths)]
-    return [("", stack)]
+        return [(project_name(root) if is_ours else owners[-1], "")]
+    parts = stack.split("+")
+    if not all(part.endswith((".yml", ".yaml")) or os.path.isfile(root / part) for part in parts):  # noqa: PTH113  # never raises
+        return [("", stack)]
+    return [playbook_identity(str(root / part)) if is_ours else _in_project(owners[-1], part) for part in parts]
+
+
+def _in_project(name: str, path: str) -> Playbook:
+    """Return the name of the playbook at `path` in a project, whose `name` is its directory or its git remote."""
+    return playbook_identity(f"{name}/{path}") if os.path.lexists(f"{name}/{path}") else (name, path)
 
 
 def playbooks_of_command(project: Project, stack: str) -> list[Playbook]:

@@ -68,8 +68,13 @@ def of_moves(project: Project, moves: Iterable[Move]) -> Iterator[Finding]:
             yield Finding(*old, "", "", MOVED, MOVE_SEPARATOR.join(new), position)
 
 
-def of_drift(project: Project, document: Mapping[str, Any], hosts: Sequence[str]) -> Iterator[Finding]:
-    """Yield the drift of each host and playbook. `document` is what `drift --json` prints for `hosts`."""
+def of_drift(
+    project: Project, document: Mapping[str, Any], hosts: Sequence[str], owners: Mapping[str, Sequence[str]]
+) -> Iterator[Finding]:
+    """Yield the drift of each host and playbook.
+
+    `document` is what `drift --json` prints for `hosts`, and `owners` has the projects of each stack.
+    """
     reports = document["hosts"]
     drifted = Counter[tuple[str, str]]()
     for machine, report in reports.items():
@@ -78,7 +83,7 @@ def of_drift(project: Project, document: Mapping[str, Any], hosts: Sequence[str]
             drifted.update((stack, host) for stack in resource["stacks"] for host in {machine, *resource["for_hosts"]})
     checked = {*reports, *(hosts if document["complete"] else ())}
     for stack in sorted({stack for report in reports.values() for stack in report["stacks"]}):
-        playbooks = playbooks_of_stack(project, stack)
+        playbooks = playbooks_of_stack(project, stack, owners.get(stack, ()))
         for host in checked.union(host for of_stack, host in drifted if of_stack == stack):
             status = reports[host]["status"] if host in reports else "probed"
             count, result = drifted[stack, host], "ok" if status == "probed" else status

@@ -46,7 +46,7 @@ def command(**params: Any) -> int:
 
 def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     """Find and show the drift that a command's options select, and return the exit code."""
-    from pyplay.flows.drift import masked_drift  # noqa: PLC0415  # --help needs none of it
+    from pyplay.flows.drift import masked_drift, owners_of_stacks  # noqa: PLC0415  # --help needs none of it
     from pyplay.inventory.patterns import select_names  # noqa: PLC0415
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
     from pyplay.run.remembering import Remembering  # noqa: PLC0415
@@ -59,7 +59,7 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
         document = masked_drift(project, accepts=accepts, diffs=not params["no_diff"])
         hosts = select_names(project.inventory, "all", limit=project.options.limit)
         history.planned(f"Drifted resources: {document['totals']['drifted']}.", complete=document["complete"])
-        history.note(of_drift(project, document, hosts))
+        history.note(of_drift(project, document, hosts, owners_of_stacks(project)))
     show(document, console.output, output_format, is_drift=True)
     if not document["complete"]:
         return 1
