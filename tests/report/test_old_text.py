@@ -161,6 +161,30 @@ def test_an_apply_without_changes_records_that_a_value_has_become_secret(pyplay)
     assert ("-PORT=1" in text, "sesame" in text) == (True, False), text
 
 
+@pytest.mark.long
+def test_the_old_value_of_a_secret_attribute_is_hidden(pyplay):
+    link = 'file: {{path: link, state: link, force: true, follow: false, src: "{}"}}'.format
+    (pyplay.root / "link").symlink_to("sesame-old")
+    for target in ("{{ word | register_secret }}", "plain"):
+        write(pyplay, link(target))
+        words = "site.yml", "-e", "word=sesame-new"
+        assert f"target: {HIDDEN} -> " in pyplay("plan", *words, "-o", "x.plan").out
+        assert "sesame" not in pyplay("show", "x.plan", "--json").out + pyplay(*words, "--check", "--diff").out
+        done = pyplay("apply", *words, "--auto-approve", "--diff")
+        assert (done.code, "sesame" in done.out + done.err) == (0, False), done.out
+
+
+@pytest.mark.parametrize("value", ["secret", "'x' * 60 ~ secret"])
+def test_a_message_that_cuts_a_value_shows_no_start_of_a_secret(pyplay, value):
+    write(
+        pyplay,
+        'set_fact: {secret: "{{ word | register_secret }}"}',
+        f'debug: {{msg: "{{{{ ({value}) | from_json }}}}"}}',
+    )
+    done = pyplay("site.yml", "-e", "word=sesame" + "0123456789" * 9)
+    assert (done.code, f"{MASK}…" in done.out + done.err, "sesame" in done.out + done.err) == (2, True, False), done
+
+
 def test_a_registered_diff_is_not_shown_by_a_later_task(pyplay):
     write(pyplay, f"{{{ROTATE}, register: edit}}", "debug: {var: edit}")
     done = pyplay("site.yml", "--diff", "-e", "word=sesame-new")

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import SECRET_TEXT
-from pyplay.ledger.resources.model import text_digest
+from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
 from pyplay.report.old_text import HIDDEN, OldText, Writer, without_removed_lines
 from pyplay.source.shapes import is_map
 
@@ -41,6 +41,8 @@ class SecretFiles:
         self._secrets, self._reveals = secrets, reveals
         self._names = set[str]()
         self._layouts: dict[str, str] = {}  # by the digest of the content
+        self._attributes: dict[ResourceId, set[str]] = {}  # those that have had a secret value
+        self._recorded_values = set[str]()  # theirs; a diff of data has them under names of its own
         self.hidden_texts = set[int]()
         self.scopes_read = set[str]()
         self.covers_all = self.has_hidden = False
@@ -53,6 +55,10 @@ class SecretFiles:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
         for scope in set(scopes) - self.scopes_read:
             for entry in ledger.entries(scope).values():
+                for name, value in (entry.attributes or {}).items():
+                    if name in entry.secret and name not in DIGESTS:
+                        self._attributes.setdefault(entry.key.id, set()).add(name)
+                        self._recorded_values.add(str(value))
                 if SECRET_TEXT not in entry.secret:
                     continue
                 self.add([entry.key.id.file])
@@ -94,7 +100,7 @@ class SecretFiles:
         shown = dict(diff)
         before, after, prepared = diff.get("before") or "", diff.get("after") or "", diff.get("prepared")
         if not (isinstance(before, str) and isinstance(after, str)):
-            if before and self._secrets:
+            if before and (self._secrets or self._recorded_values):
                 shown["before"] = self._without_replaced_values(before, after)
         elif self.covers(diff, names, related) and (before or not writer.action):
             old_text = OldText(before, after, self._secrets, writer, self._layouts.get(_digest(before), ""))
@@ -106,11 +112,26 @@ class SecretFiles:
             shown["prepared"] = without_removed_lines(self._secrets.mask(prepared))
         return shown
 
+    def secret_attributes(self, resource: Resource) -> set[str]:
+        """Return the attributes of the existing `resource` that get a secret value, or have had one."""
+        if not resource.changes or not resource.before:
+            return set()
+        after = resource.after or {}
+        names = {name for name in after if self._secrets.occur_in(after[name])} if self._secrets else set[str]()
+        names.update(resource.secret, self._attributes.get(resource.id, ()))
+        return names.intersection(resource.before).difference(DIGESTS)
+
+    def shown_before(self, resource: Resource) -> dict[str, Any]:
+        """Return what may be shown of the state of `resource` before its change. The result is still to be masked."""
+        hidden = () if self._reveals else self.secret_attributes(resource)
+        return {name: HIDDEN if value and name in hidden else value for name, value in (resource.before or {}).items()}
+
     def _without_replaced_values(self, before: Any, after: Any) -> Any:
-        """Return the old side of a diff of data, without the values in whose place there is now a secret."""
+        """Return the old side of a diff of data, without the values in whose place there is or was a secret."""
         if is_map(before) and is_map(after):
             return {key: self._without_replaced_values(value, after.get(key)) for key, value in before.items()}
-        return HIDDEN if before != after and self._secrets.occur_in(after) else before
+        is_replaced = before != after and (str(before) in self._recorded_values or self._secrets.occur_in(after))
+        return HIDDEN if is_replaced else before
 
 
 def path_in(arguments: Mapping[str, Any]) -> str:

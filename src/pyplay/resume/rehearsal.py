@@ -194,7 +194,7 @@ class Rehearsal(Replay):
             self.project.secrets.mask(str(self.batch.renderer.label(task, host, item)))
             for item in items[:_MAX_NAMED_ITEMS]
         )
-        shown = ", ".join(repr(label if len(label) <= _MAX_LABEL else label[:_MAX_LABEL] + "...") for label in labels)
+        shown = ", ".join(repr(label if len(label) <= _MAX_LABEL else label[:_MAX_LABEL] + "…") for label in labels)
         more = f" and {len(items) - _MAX_NAMED_ITEMS} more" if items[_MAX_NAMED_ITEMS:] else ""
         return f"the item{'s' if items[1:] else ''} {shown}{more}"
 

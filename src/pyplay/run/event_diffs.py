@@ -58,7 +58,7 @@ class EventDiffs:
         if not (diff := result.get("diff")):
             return result
         parts: list[Any] = diff if is_list(diff) else [diff]
-        if any(is_map(part) and _has_text(part) for part in parts):
+        if any(is_map(part) and (_has_text(part) or (ended.diff and result.get("changed"))) for part in parts):
             self._ask_ledger({ended.delegate or ended.host, CONTROLLER})  # a local connection records as the latter
         writer = Writer(action, {**arguments, "item": result.get(str(result.get("ansible_loop_var")))})
         names = [path_in(result)] if len(parts) == 1 else []

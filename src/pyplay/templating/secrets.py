@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.text import Trusted
 from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.secrecy import exact, forms, index, short
+from pyplay.templating.secrecy import cut, exact, forms, index, short
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -75,6 +75,10 @@ class SecretTexts:
     @cached_property
     def _index(self) -> index.SecretIndex:
         return index.SecretIndex()
+
+    @cached_property
+    def _starts(self) -> cut.SecretStarts:
+        return cut.SecretStarts(self._history)
 
     def add(self, text: str, *, derived: bool = False) -> None:
         """Add the secret `text`. Each of its lines is added, too, because programs may print them separately."""
@@ -251,12 +255,15 @@ class SecretTexts:
         return len(self._history)
 
     def mask(self, text: str) -> str:
-        """Return `text` with every secret masked, including its quoted and encoded forms."""
+        """Return `text` with every secret masked, including its quoted, encoded and shortened forms."""
         if not self._texts:
             return text
         if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
-        if spans := self.spans(text):
+        spans = self.spans(text)
+        if cut.ELLIPSIS in text:
+            spans = sorted((*spans, *self._starts.spans(text)))
+        if spans:
             text = index.mask_spans(text, spans)
         if self._has_pairs:
             text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)

@@ -38,7 +38,8 @@ class WarningTemplar(Templar):
         if raw is not MISSING:
             for text in _find_untrusted_templates(raw):
                 note_impure()
-                self._report(f"Encountered untrusted template in variable '{name}': {text[:80]}")
+                shown = text if len(text) <= 80 else text[:80] + "…"
+                self._report(f"Encountered untrusted template in variable '{name}': {shown}")
         return super().variable(name)
 
     def _report(self, message: str) -> None:

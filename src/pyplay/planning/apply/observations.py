@@ -58,7 +58,7 @@ class Observation(NamedTuple):
         elif new is None:
             lines = ["it is gone"]
         else:
-            lines = state_differences(old, new)
+            lines = state_differences(old, new, self.resource.secret)
             if not lines and exact and old != new:
                 lines = ["it has changed since the plan"]
         return [f"{self.resource.id.kind} {self.resource.id.identity}: {line}" for line in lines]

@@ -16,7 +16,7 @@ from pyplay.report.secret_files import SecretFiles
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call, Step
@@ -103,10 +103,11 @@ def _texts(diffs: Sequence[Any], side: str) -> list[str]:
     return [diff[side] for diff in diffs if is_map(diff) and isinstance(diff.get(side), str)]
 
 
-def state_differences(planned: Mapping[str, Any], actual: Attributes) -> list[str]:
+def state_differences(planned: Mapping[str, Any], actual: Attributes, secret: Collection[str] = ()) -> list[str]:
     """Return a line for each attribute that both states of a resource have, with different values."""
+    hidden = {*DIGESTS, *secret}
     return [
-        f"{name} has changed since the plan" if name in DIGESTS else f"{name} was {old} in the plan, but is now {new}"
+        f"{name} has changed since the plan" if name in hidden else f"{name} was {old} in the plan, but is now {new}"
         for name, old, new in _differing_values(planned, actual)
     ]
 
@@ -116,10 +117,10 @@ def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[
     if settled and planned.change is not actual.change:
         lines.append(f"the planned change is '{planned.change}', but the host needs '{actual.change}'")
     if settled and planned.before is not None and actual.before is not None:
-        lines += state_differences(planned.before, actual.before)
+        lines += state_differences(planned.before, actual.before, planned.secret)
     if not lines and planned.after is not None and actual.after is not None:
         for name, old, new in _differing_values(planned.after, actual.after):
-            if name in DIGESTS:
+            if name in DIGESTS or name in planned.secret:
                 lines.append(f"{name} would not get the planned value")
             else:
                 lines.append(f"{name} was planned to become {old}, but would become {new}")

@@ -101,7 +101,9 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
     arguments = ShownArguments(step, hide)
     # The text of a file is left to its diff, which knows what to hide.
     with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))
-    describe = partial(_resource, arguments=arguments, hide=None if step.private else hide, has_ledger=has_ledger)
+    describe = partial(
+        _resource, arguments=arguments, files=files, hide=None if step.private else hide, has_ledger=has_ledger
+    )
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
@@ -212,7 +214,12 @@ def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, privat
 
 
 def _resource(
-    resource: Resource, arguments: ShownArguments, hide: Callable[[Any], Any] | None, *, has_ledger: bool
+    resource: Resource,
+    arguments: ShownArguments,
+    files: SecretFiles,
+    hide: Callable[[Any], Any] | None,
+    *,
+    has_ledger: bool,
 ) -> dict[str, Any]:
     """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values."""
     entry: dict[str, Any] = {
@@ -232,21 +239,22 @@ def _resource(
         entry["irreversible"] = reason
     if hide is None:
         return entry
-    attributes = _changing_attributes(resource, arguments.requested(resource), hide) if resource.changes else []
+    attributes = _changing_attributes(resource, arguments.requested(resource), files, hide) if resource.changes else []
     return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
 def _changing_attributes(
-    resource: Resource, requested: ModuleOptions, hide: Callable[[Any], Any]
+    resource: Resource, requested: ModuleOptions, files: SecretFiles, hide: Callable[[Any], Any]
 ) -> list[dict[str, Any]]:
     """Describe the attributes that change or may. A *moving* one has the newest value, as with `state: latest`."""
     before, after = resource.before or {}, resource.after or {}
+    old = files.shown_before(resource)
     unknown, moving = set(resource.unknown), set(resource.moving)
     names = [name for name in after if before.get(name) != after[name] or name in moving]
     return [
         {
             "name": hide(name),
-            "before": None if name in DIGESTS else hide(before.get(name)),  # short secrets can be guessed from digests
+            "before": None if name in DIGESTS else hide(old.get(name)),  # short secrets can be guessed from digests
             "after": None if name in DIGESTS else hide(after.get(name)),
             "unknown": name in unknown,
             "moving": name in moving,

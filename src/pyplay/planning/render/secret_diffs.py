@@ -9,6 +9,9 @@ from pyplay.report.secret_files import HAD_SECRET, path_in
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Plan, Step
     from pyplay.report.secret_files import SecretFiles
@@ -17,7 +20,7 @@ if TYPE_CHECKING:
 def note_secret_files(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> None:
     """Add to `files` those that get a secret in `plan`, and those that have had one according to `ledger`."""
     if ledger is not None:
-        scopes = (step.scope or name for name, host in plan.hosts.items() for step in host.steps if step.diffs)
+        scopes = (step.scope or name for name, host in plan.hosts.items() for step in host.steps if _shows_old(step))
         files.add_recorded(ledger, scopes)
     for step in {id(step): step for host in plan.hosts.values() for step in host.steps}.values():
         if step.private:
@@ -29,16 +32,39 @@ def note_secret_files(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> 
 
 
 def with_secret_diffs_marked(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> Plan:
-    """Return `plan` with `HAD_SECRET` in the diffs of all such files. Hosts keep sharing equal steps."""
-    if not (steps := {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs}):
+    """Return `plan` with `HAD_SECRET` in the diffs of all such files, and with their secret attributes marked.
+
+    Hosts keep sharing equal steps.
+    """
+    if not (steps := {id(step): step for host in plan.hosts.values() for step in host.steps if _shows_old(step)}):
         return plan
     note_secret_files(plan, files, ledger)
-    marked = {key: _marked(step, files) for key, step in steps.items()}
+    marked = {key: _with_attributes_marked(_marked(step, files), files) for key, step in steps.items()}
     hosts = {
         name: replace(host, steps=tuple(marked.get(id(step), step) for step in host.steps))
         for name, host in plan.hosts.items()
     }
     return replace(plan, hosts=hosts)
+
+
+def _shows_old(step: Step) -> bool:
+    return bool(step.diffs) or any(each.changes and each.before for each in (*step.resources, *step.preview))
+
+
+def _with_attributes_marked(step: Step, files: SecretFiles) -> Step:
+    if not any(map(files.secret_attributes, (*step.resources, *step.preview))):
+        return step
+
+    def marked(resources: Iterable[Resource]) -> tuple[Resource, ...]:
+        return tuple(
+            replace(each, secret=tuple(sorted({*each.secret, *files.secret_attributes(each)}))) for each in resources
+        )
+
+    return replace(
+        step,
+        calls=tuple(replace(call, resources=marked(call.resources)) for call in step.calls),
+        preview=marked(step.preview),
+    )
 
 
 def _marked(step: Step, files: SecretFiles) -> Step:
