@@ -51,16 +51,38 @@ def test_hosts_that_delegate_to_one_file_lose_no_edit(pyplay, command):
     assert found == dict.fromkeys(edits, 20)
 
 
+@pytest.mark.long
+def test_delegated_edits_of_a_declared_module_are_each_recorded_and_undone(pyplay):
+    file = pyplay.root / "list"
+    site = f"""
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - {{copy: {{dest: {file}, content: "first\\n"}}, delegate_to: localhost, run_once: true}}
+            - {{append: {{path: {file}, line: "{{{{ inventory_hostname }}}}"}}, delegate_to: localhost}}
+    """
+    declaration = (
+        "pyplay_resources: {append: {kind: member, file: path, identity: [line], undo: {remove: {state: absent}}}}"
+    )
+    pyplay.write({"site.yml": site, "hosts": "node[01:12]", "library/append.py": APPEND, "list": "first\n"})
+    pyplay.write({"resources.yml": declaration})
+    done = pyplay("apply", "--auto-approve", "site.yml", "-i", "hosts", "-f", "12")
+    assert (done.code, len(file.read_text().split())) == (0, 13), done.out + done.err
+    assert "drift put back" not in pyplay("plan", "site.yml", "-i", "hosts").out
+    done = pyplay("undo", re.search(r"as run ([\w-]+)", done.out)[1], "-i", "hosts", "--auto-approve")
+    assert (done.code, file.read_text()) == (0, "first\n"), done.out + done.err
+
+
 def test_a_lock_file_that_others_can_open_is_not_used(tmp_path):
     edit_lock.hold(tmp_path)
-    ((path, _),) = edit_lock._held.values()
+    ((path, *_),) = edit_lock._held.values()
     edit_lock.release_all()
     assert not Path(path).exists()
     with Path(path).open("w") as planted:
         os.fchmod(planted.fileno(), 0o666)
         fcntl.flock(planted, fcntl.LOCK_EX)
         edit_lock.hold(tmp_path)
-        held = dict(edit_lock._held.values())
+        held = [lock[0] for lock in edit_lock._held.values()]
         edit_lock.release_all()
     Path(path).unlink()
     assert path not in held

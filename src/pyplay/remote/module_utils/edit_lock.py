@@ -11,7 +11,7 @@ import time
 _TIMEOUT = 10  # seconds for each holder, which may have been suspended
 _LOCK_DIRECTORIES = ("/run", "/run/user/{uid}", "/tmp")  # tried in order, until the lock file is our own
 _PRIME = 2**64 - 59  # a path modulo this is its hash, for which no module has to be loaded
-_held = {}  # the path and descriptor of each lock file, by its name
+_held = {}  # the path, descriptor and owning process of each lock file, by its name
 
 
 def hold(path: str) -> None:
@@ -26,17 +26,17 @@ def hold(path: str) -> None:
             return
         lock_path, fd = opened
         if _wait(fd):
-            _held[name] = lock_path, fd
+            _held[name] = lock_path, fd, os.getpid()
         else:
             os.close(fd)
 
 
 def release_all() -> None:
-    """Release the locks of this process, and remove their files."""
+    """Release the locks of this process, and remove their files. Those that it inherited stay with its parent."""
     while _held:
-        lock_path, fd = _held.popitem()[1]
+        lock_path, fd, owner = _held.popitem()[1]
         try:
-            if os.fstat(fd).st_nlink:
+            if owner == os.getpid() and os.fstat(fd).st_nlink:
                 os.unlink(lock_path)
         except OSError:
             pass

@@ -10,6 +10,7 @@ import json
 import os
 import re
 
+from pyplay.remote.module_utils import edit_lock
 from pyplay.remote.module_utils.resources import path
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
@@ -25,12 +26,14 @@ class DeclaredResources:
     derived from the declaration and the call's arguments. It is None if the module has no declaration.
     """
 
-    def __init__(self, terms):
+    def __init__(self, terms, check):
         self.desired, self.paths = terms["wish"], Paths(terms["predicted"])
         self.file = None
         if self.desired and self.desired["file"]:
             try:
                 real = self.paths.real(os.path.expandvars(self.desired["file"]))
+                if not check:
+                    edit_lock.hold(real)  # or another call's edit could be taken for this one's
                 self.file = path.path_target(self.paths, real, {} if self.desired["present"] else None)
             except (OSError, UnknownHomeError):  # the module reports the error
                 self.desired = None
@@ -66,6 +69,8 @@ class DeclaredResources:
         if after is not None and "content" in now:
             common["after"] = dict(after, file_content=now["content"])
         common.update(reads=file.reads, writes=file.writes)
+        if change != "none" and "content" in now and "content" in (file.before or ()):
+            common["edit"] = [file.before["content"], now["content"]]
         file_entry = Target.read("path", file.identity, file.before).entry(file.before, check)
         return [dict(common, id=identity_of(file.identity, name)) for name in desired["names"]] + [file_entry]
 

@@ -13,6 +13,7 @@ import os
 import select
 import sys
 
+from pyplay.remote.module_utils import edit_lock
 from pyplay.remote.module_utils.examining.approval import Approval, contradiction
 from pyplay.remote.module_utils.examining.declared import DeclaredResources
 from pyplay.remote.module_utils.examining.machine import identify
@@ -58,7 +59,10 @@ def wrap(call, run_module):
     `run_module()` runs the module in the current process and never returns.
     """
     terms = call.header.pop("terms")
-    output = _final_output(call, run_module, terms)
+    try:
+        output = _final_output(call, run_module, terms)
+    finally:
+        edit_lock.release_all()
     if terms.get("identify") and output.result is not None:
         output.result[MACHINE] = identify()
     return output.write()
@@ -110,7 +114,7 @@ def _switch_to_check_mode(call, args):
 
 
 def _run_and_add_entries(run_module, terms, check):
-    declared = DeclaredResources(terms)
+    declared = DeclaredResources(terms, check)
     recorder = FileRecorder(declared.file) if declared.file and not check else None
     output = _run(run_module)
     if output.result is not None:
