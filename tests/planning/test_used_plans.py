@@ -6,6 +6,8 @@ import os
 import signal
 import subprocess
 import sys
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from waiting import shell_wait, wait_until
@@ -73,3 +75,13 @@ def test_ctrl_c_uses_it_up_only_if_something_may_have_changed(pyplay, task, code
         os.killpg(apply.pid, signal.SIGINT)
     (root / "go").touch()
     assert (apply.returncode != 0, pyplay("apply", "x.plan").code) == (True, code)
+
+
+@pytest.mark.long
+def test_a_request_that_was_sent_uses_it_up_and_is_counted(pyplay):
+    with HTTPServer(("127.0.0.1", 0), BaseHTTPRequestHandler) as server:
+        threading.Thread(target=server.handle_request, daemon=True).start()
+        request = f"url: 'http://127.0.0.1:{server.server_port}/', method: POST, status_code: 501, use_proxy: false"
+        plan_with_vault(pyplay, f"tasks: [{{uri: {{{request}}}}}, {WRITE}]")
+        assert "Applied: 1 action" in pyplay("apply", "x.plan", "--vault-password-file", "wrong").out
+    assert "already applied" in pyplay("apply", "x.plan", "--vault-password-file", "right").err

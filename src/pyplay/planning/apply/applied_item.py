@@ -92,7 +92,14 @@ class AppliedItem:
                 step if step.verdict is Verdict.FAILURE else replace(step, verdict=Verdict.NONE, calls=())
                 for step in steps
             )
-        return steps if self._may_have_acted else tuple(replace(step, inert=True) for step in steps)
+        if not self._may_have_acted:
+            return tuple(replace(step, inert=True) for step in steps)
+        if planned is not None and planned.verdict is Verdict.ACTION and not self._item.task.changed_when:
+            # A request reports no change, although it has been sent.
+            return tuple(
+                replace(step, verdict=Verdict.ACTION) if step.verdict is Verdict.NONE else step for step in steps
+            )
+        return steps
 
     async def _note_effect(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action, and note whether it may have changed something. If nothing has, the plan is not used up."""

@@ -349,9 +349,8 @@ def _may_have_acted(task: Task, result: TaskResult) -> bool:
     """Whether `task` may have changed its host. A failure, or a `changed_when`, may hide a change."""
     if not result.in_doubt and all(step.inert for step in steps_of(result)):
         return False
+    if any(step.verdict is Verdict.ACTION for step in steps_of(result)):
+        return True
     if result.halts:  # the apply has stopped the task, but earlier items or calls may have run
-        return any(
-            step.replacement or step.verdict is Verdict.ACTION or any(call.changed for call in step.calls)
-            for step in steps_of(result)
-        )
+        return any(step.replacement or any(call.changed for call in step.calls) for step in steps_of(result))
     return result.changed or result.failed or result.unreachable or (bool(task.changed_when) and not result.skipped)
