@@ -445,3 +445,14 @@ def test_a_prune_names_the_modules_whose_work_it_cannot_remove(pyplay):
     write(pyplay, {"tasks": [{"own": {"name": "MAILTO"}}, {"command": "true"}, copy("file")]})
     assert "does not know" not in apply(pyplay, "-ia,")
     assert "The ledger does not know what own has made" in apply(pyplay, "-ia,", "--prune")
+
+
+@pytest.mark.long
+def test_deleting_a_file_that_was_only_edited_is_not_advised(pyplay):
+    play = "- {hosts: localhost, gather_facts: false, tasks: [%s]}"
+    pyplay.write({"site.yml": play % "{lineinfile: {path: rules, line: ann, mode: '0640'}}", "rules": "root\n"})
+    (pyplay.root / "rules").chmod(0o640)
+    assert pyplay("apply", "site.yml", "--auto-approve").code == 0
+    pyplay.write({"site.yml": play % ""})
+    text = pyplay("plan", "site.yml", "--prune").out
+    assert ("forget it with" in text, "remove it with" in text) == (True, False), text

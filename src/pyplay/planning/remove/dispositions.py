@@ -22,6 +22,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.order import needs_of
+from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -82,7 +83,9 @@ def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...]
 
 def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
     """Return the options with which `destroy --only` removes a resource that pyplay would leave by itself."""
-    if not can_be_forced(removal):
+    # `lineinfile` with a `mode` manages its file, too. That is no reason to advise deleting /etc/sudoers.
+    is_edited_file = removal.key.kind == "path" and traits_of(removal.claim.action).edits_file
+    if is_edited_file or not can_be_forced(removal):
         return None
     if not removal.rule.data:
         return (FORCE,)
