@@ -1,5 +1,6 @@
 """A plan gets the variables that callback plugins set, and is reported by none."""
 
+import re
 import socket
 
 import pytest
@@ -53,7 +54,12 @@ def test_plan_and_apply_see_the_variables_of_a_callback(pyplay, tmp_path):
 def test_a_callback_reports_a_run_but_no_plan(pyplay, tmp_path, report):
     write(pyplay, report)
     planned = pyplay("plan", *WORDS)
-    assert (planned.code, planned.err, (tmp_path / "told").exists()) == (0, "", False)
+    warnings = ["stopped-callback"] if report.startswith(("open", "subprocess")) else []
+    assert (planned.code, re.findall(r"(?m)^\w+\W+([\w-]+)", planned.err), (tmp_path / "told").exists()) == (
+        0,
+        warnings,
+        False,
+    )
     assert (pyplay(*WORDS).code, (tmp_path / "told").exists()) == (0, True)
 
 

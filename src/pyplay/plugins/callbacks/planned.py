@@ -9,9 +9,10 @@ from __future__ import annotations
 import builtins
 import os
 import sys
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.plugins.callbacks.dispatch import START_EVENTS, Callback
 from pyplay.plugins.isolation.confinement import Stopped, confine_new_threads, confined
 
@@ -50,5 +51,14 @@ class PlannedCallback(Callback):
 
     @contextmanager
     def _step(self, name: str) -> Generator[None]:
-        with super()._step(name), suppress(Stopped), confined(None if self._is_allowed else []):
-            yield
+        with super()._step(name):
+            try:
+                with confined(None if self._is_allowed else []):
+                    yield
+            except Stopped:
+                plugin = self._file.name
+                text = f"the callback {plugin} was stopped before a side effect, so the plan may lack its variables"
+                advice = (
+                    f"if it sets variables, and reports to no other system, add {plugin} to the setting plan_callbacks"
+                )
+                self._warn(Diagnostic("stopped-callback", text, severity=Severity.WARNING, help=advice))
