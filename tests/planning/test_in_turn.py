@@ -41,6 +41,7 @@ CASES = {
     "touch": [copy(NEW), file(NEW, state="touch")],
     "edit overwritten": [line(OLD, line="more"), copy(OLD)],
     "line twice": [line(OLD, line="more"), line(OLD, line="more"), line(OLD, line="old")],
+    "line put back": [line(OLD, regexp="^o", line="other"), line(OLD, regexp="^#?o", line="old")],
     "scratch line": [line(OLD, line="more"), line(OLD, line="more", state="absent")],
     "line by pattern": [line(OLD, line="more"), line(OLD, regexp="^mo", state="absent")],
     "line of a new file": [copy(NEW), line(NEW, line="old", state="absent")],
@@ -76,3 +77,19 @@ def test_an_apply_names_the_command_that_would_stop_the_next_one_too(pyplay):
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
     done = pyplay("apply", *WORDS, "--auto-approve")
     assert (done.code, "to write nothing: Stamp." in done.out, "new plan" in done.out) == (6, True, False)
+
+
+def planned(pyplay, *tasks):
+    pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
+    return pyplay("plan", *WORDS).out
+
+
+def test_the_text_that_wins_is_shown(pyplay):
+    assert "line: old\n" in planned(pyplay, *CASES["line put back"])
+
+
+def test_text_that_is_staged_in_a_temporary_file_is_shown(pyplay):
+    stage = [{"tempfile": {}, "register": "made"}, {"copy": {"dest": "{{ made.path }}", "content": "staged"}}]
+    install = {"copy": {"src": "{{ made.path }}", "dest": OLD, "remote_src": True}}
+    assert "content: staged" in planned(pyplay, *stage, install)
+    assert "staged" not in planned(pyplay, *stage, copy(NEW)).replace(str(pyplay.root), "")

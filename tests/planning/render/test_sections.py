@@ -73,6 +73,11 @@ def test_own_addresses_fold_around_the_odd_ones():
     ]
 
 
+def test_an_address_of_another_network_is_not_folded():
+    lines = printed(lambda host: entry("+bind " + ("0.0.0.0" if host == "web008" else f"10.0.0.{host[3:]}")))
+    assert lines[-1] == "+bind 0.0.0.0  ← only web008"
+
+
 def test_each_removal_is_named():
     lines = printed(lambda host: entry(sign="-", subject=f"path /{host}"))
     assert lines[1:] == [f"- path /{host}  [Task]  ← {host}" for host in WEB]

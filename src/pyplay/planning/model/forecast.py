@@ -13,7 +13,7 @@ import posixpath
 from itertools import count, islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.fork_safety import cached_property
@@ -83,6 +83,12 @@ class _Expected(NamedTuple):
     resource: Resource
 
 
+def is_part(resource: Resource) -> bool:
+    """Whether `resource` is a part of a file: by its kind, or by the declaration of a module such as `ini_file`."""
+    is_in_file = resource.id.file != resource.id.identity and resource.id.file in resource.writes
+    return kind_of(resource.id.kind).is_part or (resource.id.kind not in KINDS and is_in_file)
+
+
 class ExpectedChanges:
     """The expected changes of one machine, in their order."""
 
@@ -112,7 +118,7 @@ class ExpectedChanges:
         if not self._by_id:
             return []
         found = list(self._by_id.get((resource.endpoint, resource.id), ()))
-        if resource.id.kind == "path" or kind_of(resource.id.kind).is_part:
+        if resource.id.kind == "path" or is_part(resource):
             file = resource.id.file
             found += self._by_id.get(("", ResourceId("path", file)), ())
             for path in (file, file + "/", *_directories_above(file)):

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource, text_digest
+from pyplay.planning.model.forecast import is_part
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import replace
 
@@ -79,7 +80,7 @@ def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State
     """Return the state in which the change `earlier` leaves `resource`, which was in `state`."""
     if earlier.id == resource.id:
         return _overlaid(state, earlier)
-    if kind_of(earlier.id.kind).is_part:
+    if is_part(earlier):
         return _state_after_edit(earlier, resource, state)
     if earlier.id.kind == "path" and earlier.after is None:  # its file, or a directory above it
         return None
@@ -97,6 +98,9 @@ def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _Sta
     """Return the state of a file, or of one of its parts, after an `edit` of another part."""
     if resource.id.kind == "path":
         return _without(state, "content")
+    content = (edit.before or {}).get("content")
+    if content and state is not _Open.STATE and (state or {}).get("content") == content:
+        return edit.after  # two patterns have found the same lines
     # A pattern that finds nothing to remove or replace now may match the new text.
     selector = resource.id.identity.partition("#")[2]
     searches = selector.startswith("edit:") or (resource.after is None and selector.startswith(("regexp:", "text:")))

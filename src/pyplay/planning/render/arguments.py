@@ -66,9 +66,10 @@ class ShownArguments:
         """Return the arguments that nothing else shows. Unless `with_text`, omit those that may be a file's text."""
         step, traits = self._step, self._traits
         may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
-        if not (may_change and self._table.options) or step.verdict in (Verdict.NONE, Verdict.READ, Verdict.FAILURE):
+        is_idle = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
+        if not (may_change and self._table.options) or is_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
             return {}
-        has_own_title = step.verdict is not Verdict.CHANGE
+        has_own_title = step.verdict not in (Verdict.CHANGE, Verdict.NONE)
         listed = step.preview or (() if has_own_title else step.resources)
         resources = [resource for resource in listed if not resource.implied]
         said = {*self._said_by(resources), *(self._in_subject() if has_own_title else ())}
@@ -91,7 +92,9 @@ class ShownArguments:
             return set()
         # With `recurse`, a mode that is right for the directory may still be new for its files.
         reaches_further = self._traits.observed and not self._traits.is_observed(self._given)
-        attributes, words = set[str](), {"present", "absent"}
+        attributes, words = set[str](), {"present"}
+        if any(resource.changes for resource in resources):
+            words.add("absent")
         for resource in resources:
             before, after = resource.before or {}, resource.after or {}
             attributes.update(name for name in after if not reaches_further or before.get(name) != after[name])

@@ -17,6 +17,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.contents import describe_contents
+from pyplay.planning.model.traits import TEMPORARY_PATH
 from pyplay.planning.render.folding import folded
 from pyplay.planning.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
 from pyplay.planning.render.merging import HostLines
@@ -130,7 +131,12 @@ class PlanText:
 
     def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[Line]:
         """Yield the entries of `steps`. Without -v, similar ones are folded, and reasons are repeated less."""
-        listed, rechecked = counted_at_causes(steps, self._is_shown)
+        uses_temporary = any(
+            TEMPORARY_PATH in f"{step['subject']} {step.get('arguments')}" for step in steps if self._is_shown(step)
+        )
+        listed, rechecked = counted_at_causes(
+            steps, lambda step: self._is_shown(step) or (uses_temporary and _fills_temporary_file(step))
+        )
         told = set[str]()  # the reasons that an earlier entry has given
         if self._output.verbosity:
             for step in listed:
@@ -229,6 +235,11 @@ class PlanText:
             if len(text) > _MAX_ARGUMENT and not self._output.verbosity:
                 text = f"{text[:_MAX_ARGUMENT]}… ({len(text):,} characters; -v shows them)"
             yield detail(f"{name}: {text}")
+
+
+def _fills_temporary_file(step: JsonObject) -> bool:
+    """Whether `step` stages something in a temporary file. That matters if a listed step uses such a file."""
+    return step["subject"].startswith(TEMPORARY_PATH) and "arguments" in step and not step.get("quiet")
 
 
 def _resource_name(resource: JsonObject) -> str:

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from itertools import groupby
+from itertools import groupby, starmap
 from typing import TYPE_CHECKING
 
 from pyplay.planning.render.host_names import HostNames
@@ -119,21 +119,33 @@ def _is_common(row: Row, total: int) -> bool:
 
 
 def _alike(row: Row) -> list[list[Line]]:
-    """Group the lines of `row` that differ only in the numbers of words in which most hosts differ, like addresses."""
+    """Group the lines of `row` that differ only in the numbers of words in which most hosts differ, like addresses.
+
+    The first number of such a word counts if most hosts share it, so that 0.0.0.0 is not like 10.0.0.8.
+    """
     words = {line: _WORD.findall(line.text) for line in row}
     values: defaultdict[int, set[str]] = defaultdict(set)  # by the position of the word
     for line in row:
         for position, word in enumerate(words[line]):
             values[position].add(word)
     many = max(MAX_SPELLED_OUT, sum(map(len, row.values())) // 2)
+    starts = Counter((position, _first_number(word)) for position in values for word in values[position])
+
+    def pattern_of(position: int, word: str) -> str:
+        if len(values[position]) <= many:
+            return word
+        is_usual = _is_most(starts[position, _first_number(word)], len(values[position]))
+        return re.sub(r"\d+", "0" if is_usual else "1", word)
+
     alike: defaultdict[tuple[str, ...], list[Line]] = defaultdict(list)
     for line in row:
-        pattern = (
-            re.sub(r"\d+", "0", word) if len(values[position]) > many else word
-            for position, word in enumerate(words[line])
-        )
-        alike[tuple(pattern)].append(line)
+        alike[tuple(starmap(pattern_of, enumerate(words[line])))].append(line)
     return list(alike.values())
+
+
+def _first_number(word: str) -> str:
+    found = re.search(r"\d+", word)
+    return found[0] if found else ""
 
 
 def _is_most(count: int, total: int) -> bool:
