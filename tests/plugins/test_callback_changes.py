@@ -79,3 +79,20 @@ def test_ara_record_writes_to_the_recorded_playbook(pyplay) -> None:
     assert (done.code, "ok=2    changed=1" in done.out) == (0, True), done.out + done.err
     with closing(sqlite3.connect(pyplay.root / "home/.ara/server/ansible.sqlite")) as database:
         assert database.execute("select key, playbook_id from records").fetchall() == [("release", 1)]
+
+
+@pytest.mark.parametrize("owner", ["self", "CallbackBase"])
+def test_a_callback_hears_of_tasks_once_it_has_a_method_for_them(pyplay, owner) -> None:
+    late = f"""
+        from ansible.plugins.callback import CallbackBase
+
+        class CallbackModule(CallbackBase):
+            def v2_playbook_on_play_start(self, play):
+                if play.name == "second":
+                    {owner}.v2_runner_on_ok = lambda *args: print("heard", args[-1].task.name)
+    """
+    play = "- {name: %s, hosts: localhost, gather_facts: false, tasks: [{name: outer, include_tasks: inner.yml}]}\n"
+    pyplay.write({"callback_plugins/late.py": late, "inner.yml": "- {name: inner, debug: }"})
+    pyplay.write({"site.yml": play % "first" + play % "second"})
+    done = pyplay("site.yml")
+    assert (done.code, done.out.count("heard inner")) == (0, 1), done

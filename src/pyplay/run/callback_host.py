@@ -68,7 +68,7 @@ class _WarningsToController(Reporter):
 class CallbackHost:
     """Loads the plugin that is defined in `file`, and passes events to it.
 
-    `log` is the file descriptor of the log of variable changes. The controller calls `load` and `take` by name, through
+    `log` is the file descriptor of the log of variable changes. The controller calls its methods by name, through
     a `PluginProcess`.
     """
 
@@ -104,6 +104,10 @@ class CallbackHost:
             self._reporter.add(self._warnings)
             redirect(self._display, self._warnings.write, self._console)
         return True
+
+    def hears_of_tasks(self) -> bool:
+        """Whether the plugin needs more than the events of playbooks and plays."""
+        return self._callback.hears_of_tasks()
 
     def take(self, encoded: bytes) -> list[Delta]:
         """Decode an `EventMessage`, update this process's state from it, and pass its event to the plugin.

@@ -39,6 +39,15 @@ if TYPE_CHECKING:
 
 _CONTINUES_WITHOUT = "the run continues without it"
 _PLANNED_EVENTS = ("run_started", "playbook_changed", "play_started", "task_started")
+_PLAY_EVENTS = (
+    "run_started",
+    "playbook_changed",
+    "run_ended",
+    "prompted",
+    "play_started",
+    "no_hosts_matched",
+    "no_hosts_remaining",
+)
 
 
 def add_callbacks(
@@ -106,6 +115,7 @@ class CallbackProcesses(Reporter):
         self._tasks_sent, self._secrets_sent = len(loader.tasks), len(project.secrets)
         self.processes: list[PluginProcess] = []
         self._stdout: PluginProcess | None = None
+        self._sends_tasks = False  # whether a plugin needs more than `_PLAY_EVENTS`; each event costs a round trip
         self._seen_paths: set[str] = set()
         self._warnings: list[Diagnostic] = []
 
@@ -171,6 +181,8 @@ class CallbackProcesses(Reporter):
     def _send(self, name: str, event: Any) -> None:
         if self._run.options.planning and name not in _PLANNED_EVENTS:
             return
+        if not (self._sends_tasks or self._stdout or name in _PLAY_EVENTS):
+            return
         console, seconds = self._console, self._run.settings.plugin_timeout
         message = self._encode_event(name, event)
         console.erase_view()
@@ -182,6 +194,8 @@ class CallbackProcesses(Reporter):
                         self._compare_with_plan(process.file.name, delta)
                     self._project.store.apply(delta)
                     self._log.append(delta)
+                if not self._sends_tasks:  # a plugin may give itself a method at any of its calls
+                    self._sends_tasks = process.call(f"the event {name}", "hears_of_tasks", seconds=seconds)
             except AuthorError as error:
                 self.warning(as_warning(error, _CONTINUES_WITHOUT))
                 self.processes.remove(process)

@@ -6,6 +6,7 @@ Source: the Ansible documentation, "Developing plugins", and the calls that publ
 
 from __future__ import annotations
 
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.contract.events import CENSORED_ITEM
@@ -202,6 +203,22 @@ _V2_ONLY_METHODS = (
 )  # fmt: skip
 
 
+_PLAY_METHODS = (
+    "playbook_on_start", "playbook_on_play_start", "playbook_on_stats", "playbook_on_vars_prompt",
+    "playbook_on_no_hosts_matched", "playbook_on_no_hosts_remaining",
+)  # fmt: skip
+
+
+def hears_of_tasks(plugin: Any) -> bool:
+    """Whether `plugin` has a method of its own for anything that happens within a play."""
+    return any(
+        getattr(getattr(plugin, name, None), "__func__", None) is not default
+        for name, default in default_methods().items()
+        if name.removeprefix("v2_") not in _PLAY_METHODS
+    )
+
+
+@cache
 def default_methods() -> dict[str, Callable[..., None]]:
     """Return the default callback methods. Each `v2_` method calls the plugin's legacy method, if it defines one."""
 

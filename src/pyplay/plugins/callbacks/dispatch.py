@@ -6,7 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.plugins.callbacks import runner_pace
+from pyplay.plugins.callbacks import base, runner_pace
 from pyplay.plugins.callbacks.results import CallbackTaskResult
 from pyplay.plugins.isolation.containment import PluginLostError, as_warning, contain_errors
 from pyplay.report.names import stdout_only_warning
@@ -46,6 +46,10 @@ class Callback:
                 plugin.set_options(var_options=self._run.options.extra_vars)
                 self._plugin = plugin
         return self._plugin is not None
+
+    def hears_of_tasks(self) -> bool:
+        """Whether the plugin needs more than the events of playbooks and plays."""
+        return base.hears_of_tasks(self._plugin)
 
     def _step(self, name: str) -> AbstractContextManager[None]:
         """Return the context of each call into the plugin."""
