@@ -214,8 +214,11 @@ class WorkerPool:
     def _worker_index_of(self, host: str) -> int:
         """Return the index of the worker that runs `host`.
 
-        A new host is assigned to the worker with the fewest hosts.
+        A new host is assigned to the worker with the fewest hosts. `localhost` usually has plays of its own, so it does
+        not count, and no worker is forked for it alone.
         """
+        if host == "localhost":
+            return self._worker_indexes.setdefault(host, 0)
         index = self._worker_indexes.get(host)
         if index is None:
             if len(self._host_counts) < self._size:
