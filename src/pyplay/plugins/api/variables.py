@@ -11,7 +11,9 @@ import copy
 from typing import TYPE_CHECKING, Any, Self, cast
 
 from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
+from pyplay.templating.atoms import ATOMS
 from pyplay.templating.context import NameView, ScopeContext, VarsView
 from pyplay.templating.guarded import GuardedDict, GuardedList
 from pyplay.templating.lazy import RAW_MAP, LazyMap
@@ -25,6 +27,9 @@ if TYPE_CHECKING:
     from pyplay.plugins.api.managers import InventoryManager
     from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
+
+_SCALARS = ATOMS | {Trusted}
+_MAPS = frozenset({dict, SourceMap})
 
 
 class _Unread(str):
@@ -262,12 +267,16 @@ def touched_variables(variables: Variables | None) -> Variables:
 
 def decrypted_copy(value: Any, templar: Any) -> Any:
     """Return a deep copy of an unrendered value. Vault values are decrypted, and are masked in all later output."""
-    if isinstance(value, (NameView, _Variables)):
+    # A table may have a million members, so the usual classes are tested first, and spare a call.
+    kind = value.__class__
+    if kind is SourceList or kind is list or (kind not in _MAPS and is_list(value)):
+        return [each if each.__class__ in _SCALARS else decrypted_copy(each, templar) for each in value]
+    if kind not in _MAPS and isinstance(value, (NameView, _Variables)):
         return for_plugin(value)
-    if is_map(value):
-        return {key: decrypted_copy(member, templar) for key, member in value.items()}
-    if is_list(value):
-        return [decrypted_copy(member, templar) for member in value]
+    if kind in _MAPS or is_map(value):
+        return {
+            key: each if each.__class__ in _SCALARS else decrypted_copy(each, templar) for key, each in value.items()
+        }
     if isinstance(value, Secret):
         templar.environment.secrets.add(value)
     return templar.render(value) if isinstance(value, (VaultText, *SECRET_SCALARS)) else value

@@ -10,6 +10,7 @@ import os
 import signal
 import sys
 import threading
+from functools import cache
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
@@ -41,8 +42,7 @@ class PluginCode:
         self.file, self.plugin_env = file, plugin_env
         with report_load_errors(file):
             self.source = inputs.read_bytes(file.path)
-            self._tree = ast.parse(self.source, file.path)
-            self._code = compile(self._tree, file.path, "exec", dont_inherit=True)
+            self._code = _compiled(self.source, file.path)
         self.definitions: Mapping[str, Any] | None = None
 
     def fresh(self, importer: Importer | None = None) -> LoadedPlugin:
@@ -59,7 +59,7 @@ class PluginCode:
 
         Returns False if an import raised anything other than ImportError.
         """
-        for node in _top_imports(self._tree):
+        for node in _top_imports(ast.parse(self.source, self.file.path)):
             try:
                 self._run(compile(ast.Module([node], []), self.file.path, "exec", dont_inherit=True))
             except ImportError:
@@ -89,6 +89,11 @@ class PluginCode:
     def _run(self, code: CodeType, importer: Importer | None = None) -> ModuleType:
         name = self.file.module
         return (importer or self.plugin_env.importer).load_code(code, name, name.rpartition(".")[0])
+
+
+@cache  # a fork inherits the code
+def _compiled(source: bytes, path: str) -> CodeType:
+    return compile(source, path, "exec", dont_inherit=True)
 
 
 def _top_imports(tree: ast.Module) -> list[ast.stmt]:

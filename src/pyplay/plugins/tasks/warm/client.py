@@ -16,6 +16,7 @@ from pyplay.plugins.isolation.forking import Child, unwrap_outcome
 from pyplay.plugins.tasks.warm.replica import Update
 from pyplay.source import inputs
 from pyplay.source.name_facts import CHECKED
+from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     import io
@@ -28,12 +29,20 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
+LayerKey = tuple[int, int]
+"""The version of the inventory, and the `id` of one of its layers of variables."""
+
+
 class ForkServer:
     """The server that starts the processes of the plugin `file`. This waits until it has imported the libraries."""
 
     def __init__(self, file: PluginFile, worker: Replica) -> None:
         assert worker.fork_server is not None  # noqa: S101  # only a cluster's workers have none, and refuse plugins
         self._file, self._worker, self._address = file, worker, worker.fork_server
+        self._encoded: dict[
+            LayerKey, tuple[Mapping[str, Any], bytes]
+        ] = {}  # with the layer, so that its id stays unique
+        self._encoding = ForkSafeLock()
         seconds = worker.settings.plugin_timeout
         deadline = time.monotonic() + seconds if seconds else None
         candidate: socket.socket | None = self._address
@@ -58,6 +67,15 @@ class ForkServer:
             theirs.close()
             os.close(writing)
         return Child(pid, Channel(ours), partial(_reap, connection), reading)
+
+    def encoded(self, key: LayerKey, layer: Mapping[str, Any]) -> bytes:
+        """Return an inventory layer in the form for a process. A large one takes long, so all processes share that."""
+        with self._encoding:
+            if self._encoded and next(iter(self._encoded))[0] != key[0]:  # the inventory has changed
+                self._encoded.clear()
+            if key not in self._encoded:
+                self._encoded[key] = layer, self._worker.codec.encode(layer, PluginPickler)
+            return self._encoded[key][1]
 
     def _ask(
         self, address: socket.socket, verb: str, descriptors: Sequence[int], deadline: float | None = None
@@ -99,7 +117,7 @@ class ProcessHandle:
         self._child: Child | None = None
         self._host: TaskHost | None = None
         self._definitions_sent, self._secrets_sent = len(worker.definitions), 0
-        self._layers_sent: dict[tuple[int, int], Mapping[str, Any]] = {}  # kept, so that their ids stay unique
+        self._layers_sent: dict[LayerKey, Mapping[str, Any]] = {}  # kept, so that their ids stay unique
         self.is_reusable = False
 
     def is_running(self) -> bool:
@@ -154,13 +172,15 @@ class ProcessHandle:
         """Call a method of the running call's `TaskHost`."""
         return getattr(self._host, method)(*args, **kwargs)
 
-    def inventory_layers(self, host: str, roots: tuple[str, ...]) -> tuple[list[tuple[int, int]], bytes, Sequence[str]]:
+    def inventory_layers(
+        self, host: str, roots: tuple[str, ...]
+    ) -> tuple[list[LayerKey], dict[LayerKey, bytes], Sequence[str]]:
         """Return a key for each inventory layer of `host`, the encoded layers not sent before, and new secrets."""
         variables = self._worker.variables
         layers = variables.inventory_layers(host, roots)
         keys = [(variables.inventory.version, id(layer)) for layer in layers]
         new_layers = {key: layer for key, layer in zip(keys, layers, strict=True) if key not in self._layers_sent}
-        encoded = self._worker.codec.encode(new_layers, PluginPickler)
+        encoded = {key: self._server.encoded(key, layer) for key, layer in new_layers.items()}
         self._layers_sent |= new_layers
         return keys, encoded, self._new_secrets()
 

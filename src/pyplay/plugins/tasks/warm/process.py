@@ -119,7 +119,7 @@ class WarmProcess:
         if error is not None:  # a value cannot be pickled, or this is a fork that the plugin has made
             return None
         keys, new_layers, secrets = answer
-        self._layers |= self._replica.codec.decode(new_layers)
+        self._layers |= {key: self._replica.codec.decode(data) for key, data in new_layers.items()}
         self._host.learn_secrets(secrets)
         return tuple(self._layers[key] for key in keys)
 
