@@ -65,11 +65,14 @@ nav:
       - reference/connections.md
       - reference/ssh-options.md
       - reference/tested-hosts.md
+      - reference/network.md
+      - reference/cluster.md
       - reference/plugins.md
       - reference/plugin-compatibility.md
       - reference/resume.md
       - reference/resources.md
       - reference/removals.md
+      - reference/lifecycle.md
       - reference/ledger.md
       - reference/plans.md
       - reference/plan-format.md

@@ -1,4 +1,4 @@
-"""Decide which resources a plan replaces, and what it must remove to do so. See `docs/guides/lifecycle.md`.
+"""Decide which resources a plan replaces, and what it must remove to do so. See `docs/reference/lifecycle.md`.
 
 It decides from a host's planned steps and the ledger's entries. There are two cases:
 
