@@ -3,8 +3,8 @@
 Comparing attributes is not always enough. After `file: recurse=true owner=app`, the directory may be as recorded while
 a file below it has another owner. Only the module can tell, so its call is repeated. That is a *probe*.
 
-The ledger has an *entry* for each resource, with a *claim* for each task that manages it. A claim holds the task's
-module call, and its *route*: how it connected, and as which user. The last task's claim is the *deciding* one.
+A claim holds the task's module call, and its *route*: how it connected, and as which user. The last task's claim is the
+*deciding* one.
 """
 
 from __future__ import annotations

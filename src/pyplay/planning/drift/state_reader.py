@@ -6,9 +6,8 @@ Most resources, such as files and packages, can be read by name, many in one cal
 call is repeated in check mode. A resource that cannot be read either way gets a reason, so that it is never reported as
 unchanged.
 
-Such a repeated call is a *probe*. The ledger has an *entry* for each resource, with a *claim* for each task that
-manages it. A claim holds the task's module call, and its *route*: how it connected, and as which user. A claim is
-*implied* if its task did not name the resource, as with the dependency of a package.
+Such a repeated call is a *probe*. A claim holds the task's module call, and its *route*: how it connected, and as which
+user. A claim is *implied* if its task did not name the resource, as with the dependency of a package.
 """
 
 from __future__ import annotations

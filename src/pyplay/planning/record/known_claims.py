@@ -1,7 +1,7 @@
 """Tell a worker what the ledger holds already, so that it is not reported and written again.
 
-The ledger has an *entry* for each resource, with a *claim* for each task that manages it. On a host that is already
-configured, nearly every task would only repeat its claim. There are two chances to notice that:
+On a host that is already configured, nearly every task would only repeat its claim. There are two chances to notice
+that:
 
 - Before a call, `has_receipt` says whether the same task has made the same call before. The host then need not describe
   its resources unless they change.

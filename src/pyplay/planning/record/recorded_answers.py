@@ -2,8 +2,6 @@
 
 Such a plan assumes that nobody has touched the hosts since the last apply. A task that repeats its last call then
 changes nothing, unless a later task has undone its work. In that case, and in any doubt, the host is asked after all.
-
-The ledger has an *entry* for each resource, with a *claim* for each task that manages it.
 """
 
 from __future__ import annotations

@@ -5,8 +5,7 @@ It locks the hosts, chooses the removals, tries them in check mode, shows them, 
 `plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to go on if
 they differ.
 
-The ledger has a *claim* for each task that manages a resource. A *stack* is the claims of one playbook, and a *scope*
-is the machine or server that has the resource. To *probe* a removal is to try it in check mode.
+To *probe* a removal is to try it in check mode.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """The rule that decides whether a task has stopped asking for a resource, so that a prune may remove it.
 
-The ledger has a *claim* for each task and resource. That a plan lacks the resource does not end the claim: its task may
-have been skipped by accident. A claim ends only for one of three reasons:
+That a plan lacks the resource does not end the claim: its task may have been skipped by accident. A claim ends only for
+one of three reasons:
 
 - its task was deleted;
 - its task was evaluated with all its inputs, and left the resource out;

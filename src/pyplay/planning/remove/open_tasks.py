@@ -10,9 +10,9 @@ other task has a *gap*, a phrase for the user that says what is missing. A gap s
 It spreads through groups and includes in the same way. A skipped task has no step, so it gets a *stand-in*: a step that
 holds what its text says about its resource. `possible_owners` matches those with the ledger's resources.
 
-A *step* is the plan's entry for one task or loop item. An *address* names a task across runs, as in `site.yml > Web >
-Sites`. To *doubt* a variable is to note why its value may not be what the user means. An *evaluation* is one task
-on one host during the plan, with its *reads*: the variables, files and groups that its templates have used.
+An *address* names a task across runs, as in `site.yml > Web > Sites`. To *doubt* a variable is to note why its value
+may not be what the user means. An *evaluation* is one task on one host during the plan, with its *reads*: the
+variables, files and groups that its templates have used.
 """
 
 from __future__ import annotations

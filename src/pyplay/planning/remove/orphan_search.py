@@ -1,7 +1,6 @@
 """Search the ledger for a plan's *orphans*: the recorded resources that no task asks for any more.
 
-The ledger has a *claim* for each task that manages a resource, and groups resources by *scope*: the machine or server
-that has them. A `ScopeView` judges which claims have ended, and this module turns that into removals and notes.
+A `ScopeView` judges which claims have ended, and this module turns that into removals and notes.
 
 A resource is *unproven* if the plan does not manage it, but cannot show that its claim has ended: its task may have
 been skipped only because a variable is missing. It stays, and the user gets the command that removes it.

@@ -1,13 +1,13 @@
 """Find the *orphans* on one machine or server: the recorded resources that no task asks for any more.
 
-The ledger has a *claim* for each task and resource. If the plan has the same task with the same resource, it *renews*
-the claim, and nothing is to be decided. For any other claim, this module asks `possible_owners` whether a skipped task
-may still want the resource, and `coverage` what has become of its own task. `evidence.judge` then decides.
+If the plan has the same task with the same resource, it *renews* the claim, and nothing is to be decided. For any other
+claim, this module asks `possible_owners` whether a skipped task may still want the resource, and `coverage` what has
+become of its own task. `evidence.judge` then decides.
 
 It also collects what the plan still manages or uses there, since an orphan stays while something needs it.
 
-A *step* is the plan's entry for one task or loop item. A *stack* is one playbook's share of the ledger. A claim's
-*record* lists the variables and files that were read when it was last renewed.
+A *stack* is one playbook's share of the ledger. A claim's *record* lists the variables and files that were read when it
+was last renewed.
 """
 
 from __future__ import annotations

@@ -6,8 +6,7 @@ tried on the hosts in check mode. A plan that has not seen the whole playbook, a
 `prune` runs after the tasks of the apply, and only if they have succeeded: a renamed file must not go before its
 successor is there. It checks each orphan against the ledger again, since an undecided task may have claimed it.
 
-The ledger has a *claim* for each task that manages a resource, and groups resources by *scope*: the machine or server
-that has them. To *probe* a removal is to try it in check mode. A `RELEASE` drops claims, and touches no host.
+To *probe* a removal is to try it in check mode. A `RELEASE` drops claims, and touches no host.
 """
 
 from __future__ import annotations

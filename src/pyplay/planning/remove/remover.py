@@ -6,8 +6,7 @@ really happen. `Remover.carry_out` then makes them, and records them in the ledg
 No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
 in `removal_calls`.
 
-A *claim* is the ledger's record that a task manages a resource. A resource's *scope* is where it is: a machine, or a
-server such as a database. A removal's *machine* is where its module runs.
+A removal's *machine* is where its module runs.
 """
 
 from __future__ import annotations

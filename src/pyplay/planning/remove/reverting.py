@@ -2,9 +2,6 @@
 
 Both work from the ledger, in the same steps: lock the hosts, choose the removals, try them in check mode, show them,
 get approval, and carry them out. The locks are held throughout, so no apply comes between the preview and the removal.
-
-The ledger has a *claim* for each task that manages a resource. A *stack* is the claims of one playbook, and a *scope*
-is the machine or server that has the resource.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """Decide the removals of one machine or server (a *scope*) together, so that nothing goes that is still needed.
 
-The ledger has a *claim* for each task that manages a resource. An *orphan*, whose claims have all ended, would normally
-be removed or restored (see `dispositions`). But a directory stays while a managed file is in it, and a user while a
-task runs as that user. It is then *handed over* to what needs it, and goes when that does.
+An *orphan*, whose claims have all ended, would normally be removed or restored (see `dispositions`). But a directory
+stays while a managed file is in it, and a user while a task runs as that user. It is then *handed over* to what needs
+it, and goes when that does.
 
 An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
 lists the named resources that it came with. It stays for as long as one of them stays.

@@ -5,7 +5,7 @@ removed or pruned is restored. A resource that a later run has changed again is 
 change, too.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource. An entry has a
-*claim* for each task that manages it. A *stack* is the claims of one playbook, and a *scope* is a machine or server.
+*claim* for each task that manages it.
 """
 
 from __future__ import annotations
