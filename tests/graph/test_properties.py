@@ -14,7 +14,7 @@ from pyplay.graph.algorithms import cycles, essential_edges, sort
 from pyplay.graph.build import Draft, Item, Orphan, build
 from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.slots import Job, SlotRequest, Slots
-from pyplay.graph.walk import FINE, HostWalk, Route
+from pyplay.graph.walk import HostWalk, Route
 from pyplay.ledger import model as ledger
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.task_order import in_reverse
@@ -56,12 +56,12 @@ def test_the_walk_keeps_edges_and_bounds_and_isolates_failures(
     due, waiting, running, ended, skipped = walk.begin(), [], [], [], []
     while True:
         for node, cause in due:
-            if cause == FINE:
+            if cause is None:
                 assert needs[node] <= set(ended)
                 waiting.append(Job(0, node, 0, tuple(data.draw(claims))))
                 slots.add(waiting[-1])
             else:
-                assert cause in failing & above(needs, node) & set(ended)
+                assert cause.node in failing & above(needs, node) & set(ended)
                 skipped.append(node)
         running += slots.start()
         waiting = [job for job in waiting if job not in running]

@@ -1,14 +1,11 @@
 """One host's progress through a graph: which nodes are ready, and which are skipped because of a failure.
 
-Every node gets a *cause*, which it passes on to the nodes that depend on it. The cause is one of:
-
-- `FINE`: the node should run.
-- `UNUSED`: the node is in a `rescue` that is not needed.
-- The number of a failed node, which prevents this node from running.
+Every node gets a *cause*, which it passes on to the nodes that depend on it: the reason to skip it, or None.
 """
 
 from __future__ import annotations
 
+from enum import Enum
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.graph.algorithms import dependents, heights
@@ -17,8 +14,27 @@ from pyplay.graph.model import Graph, NodeKind, Reason
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-FINE = -1
-UNUSED = -2
+
+class Failure(NamedTuple):
+    """The cause for the nodes that depend on the failed `node`."""
+
+    node: int
+
+
+class Unused(Enum):
+    """The cause for the nodes of a `rescue` that is not needed."""
+
+    RESCUE = "rescue"
+
+
+Cause = Failure | Unused | None
+
+
+class _Section(NamedTuple):
+    """An open section of a block. `pending` is the cause that no `rescue` has dealt with yet."""
+
+    was_entered: bool
+    pending: Cause
 
 
 class Route:
@@ -29,10 +45,10 @@ class Route:
 
 
 class ReadyNode(NamedTuple):
-    """A task node whose dependencies have all finished. It runs if `cause` is `FINE`, and is skipped otherwise."""
+    """A task node whose dependencies have all finished. It is skipped if it has a `cause`."""
 
     node: int
-    cause: int
+    cause: Cause
 
 
 class HostWalk:
@@ -44,10 +60,8 @@ class HostWalk:
     def __init__(self, route: Route) -> None:
         self.route = route
         self._missing = [len(needed) for needed in route.graph.needs]
-        self._causes: dict[int, int] = {}
-        # The state of each open section of a block, keyed by the section's first node. It is a pair: whether the block
-        # was entered, and the failure that has not been rescued yet (or `FINE`).
-        self._sections: dict[int, tuple[bool, int]] = {}
+        self._causes: dict[int, Failure | Unused] = {}
+        self._sections: dict[int, _Section] = {}  # by their first nodes
 
     def begin(self) -> list[ReadyNode]:
         """Return the task nodes that are ready at the start."""
@@ -55,41 +69,46 @@ class HostWalk:
 
     def end(self, node: int, *, failed: bool) -> list[ReadyNode]:
         """Record that `node` has finished, and return the task nodes that are now ready."""
-        return self._advance(list(self._release(node, node if failed else FINE)))
+        return self._advance(list(self._release(node, Failure(node) if failed else None)))
 
     def _advance(self, pending: list[int]) -> list[ReadyNode]:
         ready: list[ReadyNode] = []
         while pending:
             node = pending.pop()
-            cause = self._causes.pop(node, FINE)
+            cause = self._causes.pop(node, None)
             if self.route.graph.nodes[node].task is None:
                 pending += self._release(node, self._propagate(node, cause))
                 continue
             ready.append(ReadyNode(node, cause))
-            if cause != FINE:
+            if cause is not None:
                 pending += self._release(node, cause)
         return ready
 
-    def _release(self, node: int, cause: int) -> Iterator[int]:
+    def _release(self, node: int, cause: Cause) -> Iterator[int]:
         """Pass `cause` on to the dependents of the finished `node`, and yield those that have become ready."""
         for other in self.route.dependents[node]:
-            if cause != FINE and self.route.graph.needs[other][node].reason is not Reason.ORDER:
-                self._causes[other] = min(cause, self._causes.get(other, cause))
+            if cause is not None and self.route.graph.needs[other][node].reason is not Reason.ORDER:
+                self._causes[other] = _prevailing(cause, self._causes.get(other, cause))
             self._missing[other] -= 1
             if not self._missing[other]:
                 yield other
 
-    def _propagate(self, number: int, cause: int) -> int:
+    def _propagate(self, number: int, cause: Cause) -> Cause:
         """Return the cause that a node without a task passes on to its dependents, given its own `cause`."""
         node = self.route.graph.nodes[number]
         if node.previous < 0:
-            self._sections[number] = cause == FINE, cause
+            self._sections[number] = _Section(was_entered=cause is None, pending=cause)
             return cause
-        entered, failure = self._sections.pop(node.previous)
-        if failure == FINE and cause != UNUSED:
-            failure = cause
-        rescues = node.kind is NodeKind.RESCUE and entered and failure != FINE
-        self._sections[number] = entered, FINE if rescues else failure
+        was_entered, pending = self._sections.pop(node.previous)
+        if pending is None and isinstance(cause, Failure):
+            pending = cause
+        rescues = node.kind is NodeKind.RESCUE and was_entered and pending is not None
+        self._sections[number] = _Section(was_entered, None if rescues else pending)
         if node.kind is NodeKind.RESCUE:
-            return FINE if rescues else UNUSED
-        return FINE if node.kind is NodeKind.ALWAYS and entered else failure
+            return None if rescues else Unused.RESCUE
+        return None if node.kind is NodeKind.ALWAYS and was_entered else pending
+
+
+def _prevailing(one: Failure | Unused, other: Failure | Unused) -> Failure | Unused:
+    """Return the cause to report for a node that has two. Of two failures, that is the one written first."""
+    return min(one, other) if isinstance(one, Failure) and isinstance(other, Failure) else Unused.RESCUE

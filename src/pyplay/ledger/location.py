@@ -98,17 +98,32 @@ def _project_of(named: Named) -> Path:
 
 def root_of(settings: Settings, named: Named) -> Path:
     """Return the directory of the project, to which the names of its stacks are relative. Raises LedgerError."""
-    cwd, start = _here(), _project_of(named)
-    root = project_root(start)
-    if not is_project_root(root) and (start.is_relative_to(cwd) or not named.playbooks):
-        root = project_root(cwd)
     if settings.ledger_url:
-        by_cwd = project_root(cwd)
+        root, former_root = _root_by_files(named), project_root(_here())
     else:
-        by_cwd = _with_ledger(cwd)
-        root = _with_ledger(start) or (root if is_project_root(root) else by_cwd or root)
+        root, former_root = _root_of_local_ledger(named), _with_ledger(_here())
     # A stack stays where it is recorded. Version 0.1 chose that place by the working directory alone.
-    return by_cwd if by_cwd and by_cwd != root and _has_stack(settings, named, by_cwd) else root
+    if former_root and former_root != root and _has_stack(settings, named, former_root):
+        return former_root
+    return root
+
+
+def _root_by_files(named: Named) -> Path:
+    """Return the project around the named files. If nothing marks one, they usually belong to the working directory."""
+    directory = _project_of(named)
+    root = project_root(directory)
+    is_playbook_elsewhere = bool(named.playbooks) and not directory.is_relative_to(_here())
+    return root if is_project_root(root) or is_playbook_elsewhere else project_root(_here())
+
+
+def _root_of_local_ledger(named: Named) -> Path:
+    """Return the directory that has the local ledger, or will get it."""
+    if existing := _with_ledger(_project_of(named)):
+        return existing
+    root = _root_by_files(named)
+    if is_project_root(root):
+        return root
+    return _with_ledger(_here()) or root
 
 
 def _has_stack(settings: Settings, named: Named, root: Path) -> bool:

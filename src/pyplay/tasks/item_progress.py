@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract.messages import ItemResult
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
@@ -19,18 +20,31 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_outcome import ItemOutcome
 
 
+@dataclass(slots=True, eq=False)
+class _OpenItem:
+    """An item that has begun and is not reported yet. Several are open while items are sent ahead."""
+
+    variables: Variables
+    sent: list[CallStatus]
+
+
 class ItemProgress:
     """The progress of one task on one host."""
 
     def __init__(self, context: TaskContext, task: Task, host: str) -> None:
         self._context, self._task, self._host = context, task, host
         self._reported = 0
-        # by the id of its variables, what each item has sent that has begun and is not reported yet
-        self._sent: dict[int, list[CallStatus]] = {}
+        self._open: list[_OpenItem] = []
 
     def begin(self, item_vars: Variables, sent: list[CallStatus]) -> None:
         """Note that an item begins, or begins again. It will add its calls to `sent`."""
-        self._sent[id(item_vars)] = sent
+        if item := self._find(item_vars):
+            item.sent = sent
+        else:
+            self._open.append(_OpenItem(item_vars, sent))
+
+    def _find(self, item_vars: Variables) -> _OpenItem | None:
+        return next((item for item in self._open if item.variables is item_vars), None)  # two items may be equal
 
     def retry(self, item_vars: Variables, attempt: ItemOutcome) -> None:
         """Report an `attempt` that will be repeated."""
@@ -38,23 +52,24 @@ class ItemProgress:
 
     def end(self, item_vars: Variables, ended: ItemOutcome, label: Any, *, is_live: bool) -> None:
         """Note that the next item of the loop has ended, and report it if the loop `is_live`."""
-        sent = self._sent.pop(id(item_vars), [])
+        if item := self._find(item_vars):
+            self._open.remove(item)
         if ended.include is None and is_live and not ended.was_reported:
-            self._emit(ended, label, sent=sent)
+            self._emit(ended, label, sent=item.sent if item else [])
         self._reported += 1
 
     def is_in_doubt(self, ended: ItemOutcome) -> bool:
         """Whether it is unknown how far an unreported item has got, in a task that has `ended` like this."""
-        return any(_is_in_doubt(ended, sent) for sent in self._sent.values())
+        return any(_is_in_doubt(ended, item.sent) for item in self._open)
 
     def uncommitted(self) -> dict[str, bool] | None:
         """Return `TaskResult.uncommitted` for the unreported items."""
-        return _uncommitted([status for sent in self._sent.values() for status in sent])
+        return _uncommitted([status for item in self._open for status in item.sent])
 
     def count_begun(self) -> int:
         """Return how many items there are up to the last one that may have had an effect."""
         is_one_call = traits_of(self._task.resolved_action).ahead  # other actions may also work on the controller
-        begun = [number for number, sent in enumerate(self._sent.values(), 1) if not is_one_call or _has_left(sent)]
+        begun = [number for number, item in enumerate(self._open, 1) if not is_one_call or _has_left(item.sent)]
         return self._reported + max(begun, default=0)
 
     def _emit(

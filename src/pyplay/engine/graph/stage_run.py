@@ -21,7 +21,7 @@ from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.engine.results import Results
 from pyplay.graph.build import Draft, build
 from pyplay.graph.slots import PER_HOST, HostBarriers, Job, SlotRequest, Slots
-from pyplay.graph.walk import FINE, UNUSED, HostWalk, ReadyNode, Route
+from pyplay.graph.walk import Cause, Failure, HostWalk, ReadyNode, Route
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -96,7 +96,7 @@ class StageRun:
         while nodes:
             node, cause = nodes.pop()
             task = self._tasks[node]
-            if cause != FINE:
+            if cause is not None:
                 self._skip(host, task, cause)
                 continue
             files = self._batch.vars_files
@@ -117,11 +117,11 @@ class StageRun:
         rank = 0 if self._parallelism == 1 else -host.walk.route.heights[node]  # start the longest chains first
         return Job(rank, node, host.number, tuple(claims))
 
-    def _skip(self, host: _Host, task: Task, cause: int) -> None:
-        """Skip `task` on `host`. `cause` is the node whose failure prevents it, or UNUSED if the task is not needed."""
-        if cause != UNUSED and host.name in self._batch.live:
+    def _skip(self, host: _Host, task: Task, cause: Cause) -> None:
+        """Skip `task` on `host`. Only a skip because of a failure is reported."""
+        if isinstance(cause, Failure) and host.name in self._batch.live:
             self._announce(task, host.name)
-            upstream = self._names[self._tasks[cause]]
+            upstream = self._names[self._tasks[cause.node]]
             self._output.add(task, partial(report_skipped, self._context, task, host.name, upstream))
         self._mark_done(task)
 
