@@ -26,6 +26,7 @@ from pyplay.planning.apply.observations import is_forced
 from pyplay.planning.apply.removing_first import after_removal, begin_replacement
 from pyplay.planning.apply.rereads import Reread, reread_of
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
+from pyplay.planning.apply.temporary_files import without_temporary_files
 from pyplay.planning.calls.examine import Terms, examine, find_unchanged
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.model import traits
@@ -86,20 +87,14 @@ class AppliedItem:
         if self._calls.is_in_ledger and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
         steps, planned = self._recorder.steps(), self._calls.step
-        if planned is not None and planned.harmless and traits.is_temporary_step(planned):
-            # A temporary file is neither counted nor recorded in the ledger.
-            return tuple(
-                step if step.verdict is Verdict.FAILURE else replace(step, verdict=Verdict.NONE, calls=())
-                for step in steps
-            )
         if not self._may_have_acted:
-            return tuple(replace(step, inert=True) for step in steps)
-        if planned is not None and planned.verdict is Verdict.ACTION and not self._item.task.changed_when:
+            steps = tuple(replace(step, inert=True) for step in steps)
+        elif planned is not None and planned.verdict is Verdict.ACTION and not self._item.task.changed_when:
             # A request reports no change, although it has been sent.
-            return tuple(
+            steps = tuple(
                 replace(step, verdict=Verdict.ACTION) if step.verdict is Verdict.NONE else step for step in steps
             )
-        return steps
+        return tuple(without_temporary_files(step, planned) for step in steps) if planned else steps
 
     async def _note_effect(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action, and note whether it may have changed something. If nothing has, the plan is not used up."""

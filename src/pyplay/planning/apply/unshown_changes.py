@@ -30,7 +30,7 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
     if any(step.verdict is Verdict.ACTION for step in announced):  # "it runs" covers whatever it does
         return
     changed = [each for each in done.resources if each.changes]
-    shown = _shown_as_changing(announced)
+    shown = _shown_as_changing(announced, {each.id for each in changed if each.change is Change.REMOVE})
     written = (PurePosixPath(path) for each in changed if each.id in shown for path in each.writes)
     parents = {str(each) for path in written for each in (path, *path.parents)} if len(changed) > len(shown) else ()
     for resource in changed:
@@ -43,12 +43,15 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         yield f"! {short_name(done.action)}"  # an action without resources, such as a command
 
 
-def _shown_as_changing(steps: Sequence[Step]) -> set[ResourceId]:
-    """Return the resources for which the planned `steps` show a change, whether certain or only expected."""
+def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
+    """Return the resources for which the planned `steps` show a change, whether certain or only expected.
+
+    "May change" does not cover those that the apply has `removed`.
+    """
     shown: set[ResourceId] = set()
     for step in steps:
         if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
-            shown.update(resource.id for resource in step.resources)
+            shown.update(resource.id for resource in step.resources if resource.id not in removed)
         shown.update(resource.id for resource in step.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
         shown.update(resource.id for resource in step.resources if "content" in resource.unknown)

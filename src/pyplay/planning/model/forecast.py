@@ -285,6 +285,21 @@ class Forecast:
                     pending.append(posixpath.normpath(resolved)[:_PATH_MAX])
         return predicted
 
+    def links_along(self, paths: Iterable[str]) -> dict[str, Mapping[str, Any]]:
+        """Like `along`, but return only the links."""
+        return {path: after for path, after in self.along(paths).items() if after and "target" in after}
+
+    def through_links(self, path: str) -> str:
+        """Return `path` with those of its directories resolved that earlier tasks will make links."""
+        for _ in range(_MAX_LINKS):
+            links = self.links_along([path])
+            link = min((each for each in links if path.startswith(each + "/")), key=len, default=None)
+            if link is None:
+                break
+            target = posixpath.normpath(posixpath.join(link, "..", str(links[link]["target"])))
+            path = (target + path[len(link) :])[:_PATH_MAX]
+        return path
+
 
 def _lines_of(part: Resource, attributes: Mapping[str, Any]) -> tuple[str, str]:
     """Return the file of `part`, and the digest of its lines in `attributes`."""

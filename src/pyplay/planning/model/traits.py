@@ -11,7 +11,6 @@ import posixpath
 from typing import TYPE_CHECKING, Any
 
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast, first_cause
-from pyplay.planning.model.steps import Step, Verdict
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_list
 from pyplay.templating.unknowns.value import AFTER_APPLY, Unknown
@@ -83,17 +82,11 @@ def is_temporary(task: Task, args: ModuleOptions) -> bool:
         return traits.name == "tempfile"
     paths = _created_paths(task, args)
     is_link = traits.name == "file" and "src" in args  # its mode and owner are those of another file
-    return bool(paths) and not is_link and all(map(_is_temporary_path, paths))
+    return bool(paths) and not is_link and all(map(is_temporary_path, paths))
 
 
-def is_temporary_step(step: Step) -> bool:
-    """Whether `step`, which a plan calls harmless, is one of a module that writes files, such as temporary ones."""
-    traits = traits_of(step.action)
-    return (traits.writes_one_file or traits.name == "tempfile") and step.verdict is not Verdict.READ
-
-
-def _is_temporary_path(value: Any) -> bool:
-    """Whether `value` is the path that `tempfile` will return, or is sure to lie below it."""
+def is_temporary_path(value: Any) -> bool:
+    """Whether `value` is the path that `tempfile` will return, or names a path below it."""
     if not isinstance(value, Unknown):
         return False
     first, *rest = value.text.split("/")

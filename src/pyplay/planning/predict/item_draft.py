@@ -75,6 +75,8 @@ class ItemDraft:
 
     def is_harmless(self, args: ModuleOptions) -> bool:
         """Whether running the task counts as no change, as for a command with `changed_when: false`."""
+        if traits.is_temporary(self.item.task, args) and self.probe.temporary_paths.may_lead_out(args):
+            return False
         return traits.is_harmless(self.item.task, args) or is_declared(self.item.task, self.item.context.settings)
 
     def try_rendering_arguments(self) -> None:

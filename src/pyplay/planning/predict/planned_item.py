@@ -147,6 +147,7 @@ class PlannedItem:
         await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
         if (step := self._draft.step) is not None and _is_listed_work(step):
             self._draft.effects.add_listed(step, self._item.arguments or {})
+            self._probe.temporary_paths.add_work(self._item.task, self._item.arguments or {})
         return result
 
     async def _add_expectation(self, predicted: Unknown | None) -> None:

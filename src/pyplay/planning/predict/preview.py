@@ -4,7 +4,7 @@ A `template` with `when: check.rc == 0` is undecided, but its reader still wants
 
 A *preview* is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
-of earlier tasks, and runs no lookup that may have side effects.
+of earlier tasks, except their links, and runs no lookup that may have side effects.
 
 The *present value* of an unknown is what it would be if the host stayed as it is now. Templates see it only inside
 `Assumptions.call`. `forecast.expected` holds the changes that earlier tasks would then make. An answer is *outdated* if
@@ -146,7 +146,8 @@ class Previewer:
         reported: list[Resource] = []
 
         async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
-            terms = Terms(is_probe=True, tracks_ids=False)
+            links = self._probe.forecast.links_along(traits.paths_in(sent.args))
+            terms = Terms(predicted=links, is_probe=True, tracks_ids=False)
             with inputs.watching_paths(None):  # the module's code is no source
                 finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
             reported.extend(finding.resources)

@@ -31,6 +31,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
+from pyplay.planning.predict.temporary_paths import TemporaryPaths
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
@@ -165,6 +166,7 @@ class ItemProbe:
         paths = traits.paths_in(args)
         for resource in reached:
             paths += [key.identity for key in (resource.id, *resource.missing) if key.kind == "path"]
+            paths += forecast.links_along(resource.reads)  # a link that stays may lead through one that changes
         # `along` also covers the directories above each path, and the targets of links among them.
         after_earlier_tasks = forecast.along(paths)
         after_own_calls = self._own_forecast.along(paths)
@@ -284,6 +286,11 @@ class ItemProbe:
     def files(self) -> ControllerFiles:
         """What the earlier steps do to the controller's files."""
         return ControllerFiles(self.journal)
+
+    @property
+    def temporary_paths(self) -> TemporaryPaths:
+        """What the earlier steps leave in the temporary directories of the item's machine."""
+        return TemporaryPaths(self.journal, self.machine())
 
     def watching_sources(self) -> AbstractContextManager[None]:
         """Return a context that fills `source_paths`, if the item's action takes files from the controller."""

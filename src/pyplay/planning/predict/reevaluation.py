@@ -154,7 +154,7 @@ class Reevaluation:
         if not contacts_host(task):
             return self._computed(templar, args, assumptions) if runs else Preview()
         previewer = Previewer(self._step, self._probe, assumptions, is_reached=self._reach.is_certain)
-        preview = await previewer.preview(templar, args, runs=runs)
+        preview = await previewer.preview(templar, self._probe.temporary_paths.resolved(args), runs=runs)
         # A replacement is a change even where the module finds none.
         return replace(preview, answer=None, changes=None) if self._step.replacement else preview
 

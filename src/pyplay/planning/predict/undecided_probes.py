@@ -19,8 +19,9 @@ from pyplay.actions.registry import action_of
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.calls.examine import Terms, examine
-from pyplay.planning.model.forecast import ABSENT, SILENT, Effect
+from pyplay.planning.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Call
+from pyplay.planning.model.traits import paths_in
 from pyplay.planning.model.values import to_stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.blocking import BlockingLookup
@@ -74,7 +75,7 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
     item, claimant = probe.recorder.item, probe.recorder.claimant
     call = extra_call(probe, item.templar(), item.arguments or {}, diff=False)
     source_may_change = probe.journal.forecast(CONTROLLER).first  # an earlier task writes on the controller
-    probes = await _observe(call, reads_source=not source_may_change)
+    probes = await _observe(call, probe.forecast, reads_source=not source_may_change)
     if not probes:
         return step
     # What a host reports counts against its quota of the controller's memory.
@@ -108,7 +109,7 @@ def _can_observe(task: Task, args: ModuleOptions) -> bool:
     return is_known and (action.whole_file or action.edits_file)
 
 
-async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
+async def _observe(call: ActionCall, forecast: Forecast, *, reads_source: bool) -> tuple[Call, ...]:
     """Probe `call`, which is in check mode, and return the module calls that succeeded. Raises HostUnreachable.
 
     `reads_source` allows `copy` to read its source on the controller, which is how it finds the files of a tree.
@@ -117,7 +118,8 @@ async def _observe(call: ActionCall, *, reads_source: bool) -> tuple[Call, ...]:
 
     async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
         remote, name, args, options = sent
-        finding = await examine(remote, name, args, Terms(is_probe=True, identify=True), **options)
+        terms = Terms(predicted=forecast.links_along(paths_in(args)), is_probe=True, identify=True)
+        finding = await examine(remote, name, args, terms, **options)
         if finding.resources and finding.machine and not finding.result.get("failed"):
             binding = finding.machine["binding"]  # identifies the connection over which it was reported
             probes.append(Call(module=name, args=to_stored(args), resources=finding.resources, binding=binding))

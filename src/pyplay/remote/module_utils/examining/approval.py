@@ -75,6 +75,8 @@ class Approval:
         if set(by_id) != set(self.entries):
             return False
         for key, planned in self.entries.items():
+            if by_id[key].predicted() is None and planned["after"] is not None:  # a removal that was not planned
+                return False
             after = by_id[key].predicted() or {}
             promised = set(planned["after"] or ()).difference(planned.get("moving", ()), by_id[key].unknown)
             if not _is_consistent(planned["after"], after) or (is_change(planned) and not promised.issubset(after)):

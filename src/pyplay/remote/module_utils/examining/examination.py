@@ -27,6 +27,8 @@ class SurveyedRun:
         self.survey = survey(self.module, run.__globals__, Paths(module.terms.get("predicted") or {}))
         self.survey_error = None
         self.targets = self._call_safely(self.survey.targets)
+        if self.module.check_mode and self.survey.paths.predicted:
+            self._call_safely(self.survey.redirect)
 
     def _call_safely(self, function, *args):
         """Return `function(*args)`. If that raises an exception, store it in `survey_error` and return []."""

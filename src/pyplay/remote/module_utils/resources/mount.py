@@ -46,6 +46,7 @@ class Mount(part.PartSurvey):
     kind = "mount"
     select = staticmethod(_select)
     exact = False
+    places = ("fstab",)  # `path` is also written into that file
 
     def targets(self):
         """Return the mount, and the directory that is created or removed for it. A remount manages no resource."""

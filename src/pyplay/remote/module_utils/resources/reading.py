@@ -48,7 +48,7 @@ class Conditions(Reading):
         while glob.has_magic(top):
             top = os.path.dirname(top)
         reads = [real if top == real else tree(top)] + self.paths.links
-        return Target.read("path", real, {"exists": bool(glob.glob(pattern))}, reads=reads)
+        return Target.read("path", real, {"exists": bool(glob.glob(self.paths.present_name(pattern)))}, reads=reads)
 
     def revise_for_missing(self, targets, _result):
         """Record that the result also depends on the working directory."""

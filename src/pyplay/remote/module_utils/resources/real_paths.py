@@ -41,6 +41,7 @@ class Paths:
     def __init__(self, predicted):
         self.predicted = predicted
         self.links = []
+        self._follows = {}  # by path, the `follow` with which it was last resolved
 
     def type(self, real):
         """Return the type that a real path will have (see `type_of`), or None if it will not exist."""
@@ -54,6 +55,7 @@ class Paths:
 
     def real(self, path, follow=True):
         """Return the real path for `path`. If `follow` is false, a symlink in the last component is not resolved."""
+        self._follows[path] = follow
         path = self._from_home(path) if path.startswith("~") else path
         components = (path if path.startswith("/") else os.getcwd() + "/" + path).split("/")[::-1]
         real, links_left = "", _MAX_LINKS
@@ -70,6 +72,16 @@ class Paths:
             else:
                 real = inner
         return real or "/"
+
+    def present_name(self, path: str) -> str:
+        """Return a name that leads now to where `path` will lead. That is `path`, unless a link in it will change."""
+        if not self.predicted or not path.startswith("/"):
+            return path
+        follow = self._follows.get(path, True)
+        real = self.real(path, follow)
+        if real == Paths({}).real(path, follow):
+            return path
+        return tree(real) if path.endswith("/") else real
 
     def _from_home(self, path):
         """Expand `~NAME`, even for a user that an earlier task will create. Raises UnknownHomeError."""

@@ -48,6 +48,8 @@ class Survey:
     """
     has_side_effects = False
     """Whether the module may do things that alter no resource, such as restarting a service."""
+    places = ("path", "dest", "basedir", "chdir", "creates", "removes", "sysctl_file", "virtualenv")
+    """The options that only say where the module acts, so that any other name of that place would do."""
 
     def __init__(self, module, code, paths):
         self.module, self.args, self.code, self.paths = module, module.args, code, paths
@@ -68,6 +70,12 @@ class Survey:
     def targets(self):
         """Return the resources as they are before the module runs. Changes nothing."""
         return []
+
+    def redirect(self) -> None:
+        """In a plan, make the module look at the `targets`, also through a link that an earlier task will set."""
+        for option in self.places:
+            if isinstance(self.args.get(option), str):
+                self.args[option] = self.paths.present_name(self.args[option])
 
     def revise(self, targets, result):
         """Update `targets` from the module's `result` and notes."""

@@ -1,0 +1,41 @@
+"""Keep temporary files out of an apply's summary and out of the ledger.
+
+What counts is where the host has really written: a path below a temporary directory may lead out of it through a link.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from typing import TYPE_CHECKING
+
+from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.traits import TEMPORARY_PATH
+from pyplay.planning.model.values import Pending
+from pyplay.playbook.action_table import traits_of
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+
+def without_temporary_files(done: Step, planned: Step) -> Step:
+    """Return `done` without the calls that have written only temporary files."""
+    action = traits_of(done.action)
+    names = set(_temporary_names(done, planned)) if action.writes_one_file else set[str]()
+    if done.verdict is Verdict.FAILURE or not (names or action.name == "tempfile"):
+        return done
+    calls = tuple(
+        call
+        for call in done.calls
+        if any(names.isdisjoint(path.split("/")) for resource in call.resources for path in resource.writes)
+    )
+    return replace(done, calls=calls, verdict=done.verdict if calls else Verdict.NONE)
+
+
+def _temporary_names(done: Step, planned: Step) -> Iterator[str]:
+    """Yield the random names that `tempfile` has chosen for the paths among the arguments."""
+    for option, value in (planned.arguments or {}).items():
+        if isinstance(value, Pending) and value.text.partition("/")[0] == TEMPORARY_PATH:
+            path, below = str((done.arguments or {}).get(option)), value.text.removeprefix(TEMPORARY_PATH)
+            if path.endswith(below) and (name := posixpath.basename(path.removesuffix(below))):
+                yield name

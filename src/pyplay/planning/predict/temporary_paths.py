@@ -1,0 +1,65 @@
+"""Tell whether a path below a temporary directory may lead out of it.
+
+A write to `{{ tmp.path }}/key` counts as no change. But a task that the plan lists may have left a link there, as
+`unarchive` or a command may. Later writes below the paths which that task names are therefore listed, too.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.model.forecast import Effect, Forecast
+from pyplay.planning.model.traits import TEMPORARY_PATH, is_temporary_path
+from pyplay.playbook.action_table import traits_of
+from pyplay.templating.unknowns.value import Unknown
+
+if TYPE_CHECKING:
+    from pyplay.planning.predict.forecast_log import ForecastLog
+    from pyplay.playbook.model import Task
+    from pyplay.source.shapes import ModuleOptions
+
+
+class TemporaryPaths:
+    """The temporary directories of `machine`. Each has a forecast of its own in `journal`."""
+
+    def __init__(self, journal: ForecastLog, machine: str) -> None:
+        self._journal, self._machine = journal, machine
+
+    def add_work(self, task: Task, args: ModuleOptions) -> None:
+        """Note where `task`, which counts as a change, may leave links."""
+        places = traits_of(task.resolved_action).makes
+        for option, value in args.items():
+            if isinstance(value, Unknown) and TEMPORARY_PATH in value.text and (places is None or option in places):
+                path = posixpath.normpath(value.text) if is_temporary_path(value) else TEMPORARY_PATH
+                effect = Effect(task=task.label, paths=(path + "/",), resources=_link_at(path, task, args))
+                self._journal.add(self._name_of(value), effect)
+
+    def may_lead_out(self, args: ModuleOptions) -> bool:
+        """Whether a path among `args` may go through a link in a temporary directory."""
+        below = (value for value in args.values() if is_temporary_path(value) and value.text != TEMPORARY_PATH)
+        return any(self._forecast_of(value).writes(posixpath.normpath(value.text)) for value in below)
+
+    def resolved(self, args: ModuleOptions) -> ModuleOptions:
+        """Return `args` with the real path for each one that goes through a known link."""
+        return {option: self._resolved(value) for option, value in args.items()}
+
+    def _resolved(self, value: Any) -> Any:
+        path = self._forecast_of(value).through_links(value.text) if is_temporary_path(value) else ""
+        return path if path.startswith("/") else value
+
+    def _forecast_of(self, path: Unknown) -> Forecast:
+        return self._journal.forecast(self._name_of(path))
+
+    def _name_of(self, path: Unknown) -> str:
+        return f"{path.reason} on {self._machine}"  # the reason names the `tempfile` task
+
+
+def _link_at(path: str, task: Task, args: ModuleOptions) -> tuple[Resource, ...]:
+    """Return the link that `task` makes at `path`, if both its ends are known."""
+    state, target = args.get("state"), args.get("src")
+    makes_link = traits_of(task.resolved_action).name == "file" and isinstance(state, str) and state == "link"
+    if not (makes_link and isinstance(target, str) and path != TEMPORARY_PATH):
+        return ()
+    return (Resource(id=ResourceId("path", path), change=Change.CREATE, after={"target": str.__str__(target)}),)
