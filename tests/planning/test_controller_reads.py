@@ -10,6 +10,7 @@ from random_projects.controller_reads import PLUGINS
 pytestmark = pytest.mark.long
 
 DATA = "{{ playbook_dir }}/data"
+OUT = "{{ playbook_dir }}/out"
 
 
 def out(expression):
@@ -31,6 +32,7 @@ READERS = {
     "loop": ("WORD", [out("item") | {"with_text_of": "data/file"}]),
     "copy": ("WORD", [{"copy": {"src": "data/file", "dest": "{{ playbook_dir }}/out"}}]),
     "template": ("WORD", [{"template": {"src": "data/file", "dest": "{{ playbook_dir }}/out"}}]),
+    "assemble": ("WORD", [{"assemble": {"src": "data", "regexp": "file", "dest": OUT, "remote_src": False}}]),
     "included-template": ("WORD", [{"template": {"src": "outer.j2", "dest": "{{ playbook_dir }}/out"}}]),
     "include_vars": ("word: WORD", [{"include_vars": "data/file"}, out("word")]),
     "include_tasks": ("- set_fact: word=WORD", [{"include_tasks": "data/file"}, out("word")]),
@@ -84,6 +86,30 @@ def test_a_converged_reader_is_not_listed_after_a_command(pyplay, reader):
 def test_a_preview_shows_the_present_value(pyplay, reader):
     write(pyplay, [{"command": "true"}, *READERS[reader][1]], {"data/file": "present", "out": "old"})
     assert "+present" in succeed(pyplay, "plan", "site.yml")
+
+
+@pytest.mark.sample(3)
+@pytest.mark.parametrize("reader", sorted(READERS.keys() - {"test-plugin", "pipe"}))
+def test_no_preview_shows_a_value_that_the_plan_replaces(pyplay, reader):
+    text, tasks = READERS[reader]
+    files = {"wanted": text.replace("WORD", "new"), "data/file": text.replace("WORD", "old")}
+    write(pyplay, [WRITERS["copy"], *tasks], files)
+    assert "+old" not in succeed(pyplay, "plan", "site.yml")
+
+
+def test_no_preview_shows_what_is_slurped_from_a_file_that_the_plan_replaces(pyplay):
+    tasks = [WRITERS["copy"], {"slurp": {"src": f"{DATA}/file"}, "register": "got"}, out("got.content | b64decode")]
+    write(pyplay, tasks, {"wanted": "new", "data/file": "old"})
+    assert "+(known after apply)" in succeed(pyplay, "plan", "site.yml")
+
+
+def test_a_removal_is_not_previewed_with_names_that_the_plan_replaces(pyplay):
+    remove = {"file": {"path": f"{DATA}/{{{{ item }}}}", "state": "absent"}, "loop": "{{ names }}"}
+    files = {"wanted": "names: [new]", "data/file": "names: [other]"}
+    write(pyplay, [WRITERS["copy"], {"include_vars": "data/file"}, remove], files)
+    shown = succeed(pyplay, "plan", "site.yml")
+    assert "data/other" not in shown
+    assert "it removes whatever its loop lists by then" in shown
 
 
 def test_a_change_is_listed_along_a_chain_of_files(pyplay):

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
 TRAITS = {
     "makes": ("dest",),
+    "sends_files": True,
     "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
     "whole_file": True,
 }

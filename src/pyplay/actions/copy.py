@@ -27,6 +27,7 @@ TRAITS = {
     "local_file": ("src",),
     "ahead": "copy",
     "makes": ("dest",),
+    "sends_files": True,
     "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
     "whole_file": True,
     "exact_check": True,

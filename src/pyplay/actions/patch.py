@@ -14,7 +14,12 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.source.shapes import Result
 
-TRAITS = {"collection": "ansible.posix", "makes": ("dest",), "touches": {"writes": ("dest",), "reads": ("src",)}}
+TRAITS = {
+    "collection": "ansible.posix",
+    "makes": ("dest",),
+    "sends_files": True,
+    "touches": {"writes": ("dest",), "reads": ("src",)},
+}
 
 _BLOB_NAME = "patch"
 

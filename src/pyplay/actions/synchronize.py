@@ -37,7 +37,12 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.source.shapes import ModuleOptions, Result
 
-TRAITS = {"collection": "ansible.posix", "writes_here": True, "touches": {"writes": ("dest",), "reads": ("src",)}}
+TRAITS = {
+    "collection": "ansible.posix",
+    "sends_files": True,
+    "writes_here": True,
+    "touches": {"writes": ("dest",), "reads": ("src",)},
+}
 
 _SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
@@ -71,6 +76,16 @@ async def run(call: ActionCall) -> Result:
         return await call.remote.module(name, call.args)
     login = await call.render(_login_from_variables, call)
     return await call.remote.module(name, _remote_args(call.args, login))
+
+
+async def source_on_controller(call: ActionCall) -> str:
+    """Return the absolute `src`, or "" if it is on another machine."""
+    connection, _ = await call.remote.route()
+    is_here, pushes = connection.kind == "local", call.args.get("mode") != _PULL
+    source = str(_unquoted(call.args.get("src")))
+    if ":" in source.partition("/")[0] or not ((is_here and pushes) if call.delegate else (is_here or pushes)):
+        return ""
+    return _local_path(call, source, exists=call.delegate is None)
 
 
 async def _run_through_engine(

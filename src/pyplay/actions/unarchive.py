@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
 TRAITS = {
     "local_file": ("src",),
+    "sends_files": True,
     "touches": {"independent": True, "writes": ("dest",), "reads": ("src", "creates"), "programs": True},
 }
 

@@ -66,6 +66,7 @@ class ActionTraits:
         text: How a string argument is parsed: as key=value pairs, as free text, or as a command line.
         bare: The action is commonly written without any argument, like `ping:`.
         local_file: The options that may name a file on the controller.
+        sends_files: The action brings files of the controller to its host as they are. A build may have made them.
         subdir: The directory of a role in which the action's files are searched, such as `templates`.
         terse_errors: The error for an unknown option does not list the valid options. This matches ansible-core's
             message, on which users' scripts may rely.
@@ -123,6 +124,7 @@ class ActionTraits:
     text: Literal["options", "free", "command"] = "options"
     bare: bool = False
     local_file: tuple[str, ...] = ()
+    sends_files: bool = False
     subdir: str = "files"
     terse_errors: bool = False
     contacts_host: bool = True

@@ -63,6 +63,8 @@ def reading_project(seed: int, *, commands: bool) -> Project:
             files[dest] = _OLD
             tasks += _reader(random, source, _TOP + dest, number)
             present += [dest] if kind == "pass on" else []
+    files |= {"out/v1/conf": _OLD, "out/v2/conf": "word: other", "out/v2/data/file": _OLD}
+    tasks += _release(random)
     local = {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3"}
     named = [{"name": f"task {number}.", **task} for number, task in enumerate(tasks)]
     play = {"hosts": "a", "gather_facts": False, "tasks": named}
@@ -100,6 +102,20 @@ def _reader(random: Random, source: str, dest: str, number: int) -> list[Task]:
         [{"template": {"src": f"including{number}.j2", "dest": dest}}],
         [{"copy": {"src": f"{{{{ lookup('first_found', ['w/c', '{source}']) }}}}", "dest": dest}}],
     ])  # fmt: skip
+
+
+def _release(random: Random) -> list[Task]:
+    """Return tasks that point a link at one release after another, and work through it."""
+    link, tasks = f"{_TOP}out/current", list[Task]()
+    for release in random.sample(("v1", "v2"), 2):
+        tasks.append({"file": {"path": link, "src": release, "state": "link"}})
+        tasks.append(random.choice([
+            {"file": {"path": f"{link}/data", "state": "absent"}},
+            {"copy": {"dest": f"{link}/conf", "content": _OLD}},
+            {"lineinfile": {"path": f"{link}/conf", "regexp": "other", "state": "absent"}},
+            {"assemble": {"src": "w", "regexp": "^[abc]$", "dest": f"{link}/conf", "remote_src": False}},
+        ]))  # fmt: skip
+    return tasks
 
 
 def _scratch(random: Random, name: str, text: str) -> list[Task]:

@@ -161,9 +161,10 @@ class AppliedCalls:
         step = self.step
         shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
         has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
-        if step and has_diff and shows_diffs and not self._checks.hides_values():
+        is_edited = not has_same_state(planned, finding.resources)
+        if step and is_edited and has_diff and shows_diffs and not self._checks.hides_values():
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
-        if not self.settled or has_same_state(planned, finding.resources):
+        if not (self.settled and is_edited):
             lines += self._checks.causes()
         return lines
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import ActionRefused
+from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.contract import outcome
 from pyplay.ledger.resources.model import ResourceId
@@ -27,8 +27,10 @@ from pyplay.planning.apply.removing_first import after_removal, begin_replacemen
 from pyplay.planning.apply.rereads import Reread, reread_of
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
 from pyplay.planning.apply.temporary_files import without_temporary_files
+from pyplay.planning.apply.transfers import transfer_differences
 from pyplay.planning.calls.examine import Terms, examine, find_unchanged
 from pyplay.planning.calls.protocol import observing_call
+from pyplay.planning.calls.transfers import dry_run, is_transfer
 from pyplay.planning.model import traits
 from pyplay.planning.model.removals import Status
 from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
@@ -48,6 +50,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.planning.lifecycle.item import ItemRules
+    from pyplay.planning.model.transfers import Transfer
     from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.interception import InterceptedRemote
 
@@ -60,6 +63,7 @@ class AppliedItem:
         self._approvals, self._apply_options, self._exemption = checks.approvals, checks.options, checks.exemption
         self._calls = AppliedCalls(recorder, checks)
         self._reference: Step | None = None  # the step with whose result the item's result is compared
+        self._transfer: Transfer | None = None
         self._attempted = False  # only the first attempt of a task with `until` has a planned step
         self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
         strict, allows_more = checks.options.strict, checks.options.allow_unplanned_commands
@@ -87,6 +91,8 @@ class AppliedItem:
         if self._calls.is_in_ledger and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
         steps, planned = self._recorder.steps(), self._calls.step
+        if self._transfer is not None and self._transfer.changes:
+            steps = tuple(replace(step, transfer=self._transfer) for step in steps)
         if not self._may_have_acted:
             steps = tuple(replace(step, inert=True) for step in steps)
         elif planned is not None and planned.verdict is Verdict.ACTION and not self._item.task.changed_when:
@@ -175,7 +181,9 @@ class AppliedItem:
         starts_job = step.detached  # with `poll: 0`; the plan cannot supply the job's id
         if self._apply_options.no_refresh and changes_nothing and step.settled and not starts_job:
             return self._answer_from_plan(step)
-        if changes_nothing and self._calls.settled and not step.calls:
+        if is_transfer(step.action) and (step.transfer or not step.settled) and not call.check_mode:
+            await self._check_transfer(call, step)
+        elif changes_nothing and self._calls.settled and not step.calls:
             return await self._verify_unchanged(call)
         self._reference = step
         self._calls.expect(step)
@@ -205,10 +213,19 @@ class AppliedItem:
         self._calls.settled = False  # the plan saw the host before this removal
         return after_removal(step) if rules.is_renewed else step
 
+    async def _check_transfer(self, call: ActionCall, step: Step) -> None:
+        """Note what rsync is about to do. Raises HaltError if `step` does not allow that."""
+        answer, now = await dry_run(step.action, self._checking(call))
+        if answer.get("failed") and step.transfer and step.transfer.is_source_final:
+            raise ActionFailed(**{"msg": "", **answer})  # the real call might delete what nobody has seen
+        if lines := transfer_differences(step, now, is_exact=self._apply_options.strict):
+            raise contradiction(lines)
+        self._transfer = now
+
     async def _verify_unchanged(self, call: ActionCall) -> dict[str, Any]:
         """Run the action in check mode, and raise HaltError if it would change something.
 
-        This is used for actions that have no planned module calls to compare, such as synchronize.
+        This is used for actions that have no planned module calls to compare.
         """
         answer = await self._in_check_mode(call)
         if answer.get("changed"):
@@ -232,9 +249,12 @@ class AppliedItem:
                 raise contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
 
     async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:
+        return await action_of(call.task.resolved_action)(self._checking(call))
+
+    def _checking(self, call: ActionCall) -> ActionCall:
         refuse_ahead()  # the call bypasses look-ahead, so that no later task starts on the strength of its success
         remote = self._item.context.remote(replace(self._recorder.probe_request(), diff=call.diff))
-        return await action_of(call.task.resolved_action)(replace(call, check_mode=True, remote=remote))
+        return replace(call, check_mode=True, remote=remote)
 
     def _find_planned_step(self, args: ModuleOptions) -> Step | None:
         """Return the item's planned step, or None if the item may run without one.

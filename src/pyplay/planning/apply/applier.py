@@ -245,7 +245,11 @@ class Applier(Observer):
         if result.check_mode or any(step.open_ended for step in steps):  # `unplanned` names the latter
             return
         for step in steps:
-            if _is_performed_action(task, result, step) or any(each.changes for each in step.resources):
+            if (
+                step.transfer
+                or _is_performed_action(task, result, step)
+                or any(each.changes for each in step.resources)
+            ):
                 planned = self._approvals.own_steps(result.host, step.address, step.item)
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
                 self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))

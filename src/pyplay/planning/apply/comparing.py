@@ -27,6 +27,7 @@ from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.device_commands import changed_commands, configures_device
 from pyplay.planning.apply.observations import Observation, inventory_of, observations_of
+from pyplay.planning.apply.transfers import changed_push, is_repeatable_push
 from pyplay.planning.calls.direct_mode import DirectAccess
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.calls.protocol import observing_call
@@ -95,7 +96,7 @@ class ComparisonRun:
                 await self._compare(group)
             except _CANNOT_PROBE:
                 self._unprobed.add(group.machine)
-        mismatches = (*self._mismatches.values(), *await self._compare_devices())
+        mismatches = (*self._mismatches.values(), *await self._compare_devices(), *await self._compare_pushes())
         report = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
         return TaskResult(host=self._host, task_id=self._task.id, result=report)
 
@@ -115,6 +116,21 @@ class ComparisonRun:
                 continue
             if lines:
                 mismatches.append(_mismatch_of(step, lines))
+        return mismatches
+
+    async def _compare_pushes(self) -> list[Mismatch]:
+        """Return the steps of `synchronize` that would send or delete more than the plan has listed."""
+        host = self._host
+        if host not in self._work.machines or host in self._unprobed:
+            return []
+        mismatches: list[Mismatch] = []
+        left_out = {resource for machine, resource in self._work.left_out if machine == host}
+        for step in self._terms.plan.hosts[host].steps:
+            if not is_repeatable_push(step, left_out) or (self._terms.no_refresh and not step.is_work):
+                continue
+            with suppress(ActionFailed, *_CANNOT_PROBE):  # it is left to its task's own check
+                if lines := await changed_push(step, self._context, self._remote_of(step)):
+                    mismatches.append(_mismatch_of(step, lines))
         return mismatches
 
     async def _groups(self) -> list[_Group]:

@@ -22,6 +22,7 @@ from pyplay.contract.messages import TaskResult
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.observations import observations_of
+from pyplay.planning.apply.transfers import ALL_TRANSFERS, BUILT_TRANSFERS
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Verdict
@@ -53,13 +54,15 @@ class FirstCheck:
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
         for name, host in planned_hosts(plan):
-            self._waiting[name] = {step.scope or name for step in host.steps if step.calls or step.probes}
+            probed = (step for step in host.steps if step.calls or step.probes or step.transfer)
+            self._waiting[name] = {step.scope or name for step in probed}
         self._awaited: set[str] = set()  # the places of those machines
         self._exposed: set[str] = set()  # the places that a batch may have changed
         self._effects: defaultdict[str, Forecast] = defaultdict(Forecast)  # by place: what the apply has done
         self._handled: set[tuple[str, ResourceId]] = set()  # by place: the resources that tasks have reported
         # By host, the lines of each mismatch. The inner dict is an ordered set.
         self._mismatches: defaultdict[str, dict[tuple[str, ...], None]] = defaultdict(dict)
+        self._has_begun = False  # whether a task has run that may write something
         self._task: Task | None = None  # the placeholder task of the latest batch
 
     def _place(self, machine: str) -> str:
@@ -126,7 +129,9 @@ class FirstCheck:
             for machine, effects in effects_by_machine.items()
             if not (effects and effects.task_with_mark(OPAQUE))
         )
-        left_out: set[tuple[str, ResourceId]] = set()
+        left_out = {(machine, ALL_TRANSFERS) for machine, effects in effects_by_machine.items() if effects}
+        if self._has_begun:
+            left_out.add((host, BUILT_TRANSFERS))
         if self._handled or self._effects:
             for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
                 machine = step.scope or host
@@ -153,6 +158,7 @@ class FirstCheck:
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """Note what `task` has done, as far as that concerns the hosts that are still to be compared."""
+        self._has_begun = True
         if not self._waiting:
             return
         for step in steps_of(result):

@@ -10,14 +10,17 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.planning.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.model.steps import Expectation, Verdict
 from pyplay.planning.render.document import HIDDEN
+from pyplay.planning.render.plan_text import pluralize
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.planning.model.steps import Step
+    from pyplay.planning.model.transfers import Transfer
 
 _SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
 
@@ -25,6 +28,10 @@ _SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
 def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
     """Yield a plan's line, such as `~ path /etc/motd`, for each change of `done` that none of `planned` has shown."""
     if any(step.replacement and step.replacement.sure for step in planned):  # the plan has shown a replacement
+        return
+    if done.transfer is not None:
+        if done.verdict is not Verdict.FAILURE:
+            yield from _unlisted(done.transfer, planned[0].transfer if planned else None, is_private=done.private)
         return
     announced = [step for step in planned if not step.is_expected_idle]
     if any(step.verdict is Verdict.ACTION for step in announced):  # "it runs" covers whatever it does
@@ -41,6 +48,14 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
             yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):
         yield f"! {short_name(done.action)}"  # an action without resources, such as a command
+
+
+def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> Iterator[str]:
+    """Yield a line for each path that rsync has deleted beyond its `planned` list, and one for all that it has sent."""
+    for name in unlisted_deletions(done, planned):
+        yield f"- path {HIDDEN if is_private else PurePosixPath(done.dest, name)}"
+    if sent := unlisted_files(done, planned):
+        yield f"~ {pluralize(len(sent), 'file')} sent to {HIDDEN if is_private else done.dest}"
 
 
 def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:

@@ -18,6 +18,7 @@ from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Rem
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
 from pyplay.planning.model.steps import Basis, Call, Expectation, HostPlan, HostStatus, Plan, Step, Verdict, Versions
+from pyplay.planning.model.transfers import Transfer
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -74,6 +75,7 @@ RECORDS: Mapping[str, type] = {
     "resource-id": ResourceId,
     "snapshot": Snapshot,
     "step": Step,
+    "transfer": Transfer,
     "undo-rule": UndoRule,
     "unreadable": Unreadable,
     "verdict": Verdict,

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.checkout import Checkout
     from pyplay.planning.model.replacements import Replacement
+    from pyplay.planning.model.transfers import Transfer
     from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
 
 WHOLE_TASK = -1
@@ -101,6 +102,7 @@ class Step:
         decided_by: A task whose result would decide this step, if the plan were allowed to run that task.
         answer: A result that the apply reuses instead of running the step again.
         diffs: The changes to file contents, in the format of a result's `diff`.
+        transfer: What `synchronize` sends and deletes.
         harmless: The step is known to change nothing, whether or not it runs.
         private: The task has `no_log`.
         hides_diff: The task has `diff: false`, or a template there.
@@ -146,6 +148,7 @@ class Step:
     decided_by: str = ""
     answer: ResultView | None = None
     diffs: tuple[Mapping[str, Any], ...] = ()
+    transfer: Transfer | None = None
     harmless: bool = False
     private: bool = False
     hides_diff: bool = False

@@ -1,6 +1,6 @@
 """Tell whether an earlier task may write the files that a later one reads on the controller.
 
-There are two degrees. If the plan *lists* a change to a file, its present content is outdated. But a command, or a
+There are two degrees. If the plan *lists* a change to a file, its present content is never shown. But a command, or a
 `copy` after one, only *may* change it. The present content is then what the reader is expected to get.
 """
 
@@ -78,7 +78,7 @@ class ControllerFiles:
 
 def _writer(listed: str, possible: str) -> Writer | None:
     if listed:
-        return Writer(listed, Doubt.OUTDATED)
+        return Writer(listed, Doubt.REPLACED)
     return Writer(possible, Doubt.NONE) if possible else None
 
 

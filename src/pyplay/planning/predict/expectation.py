@@ -70,6 +70,8 @@ class ExpectedItem:
             shown = await self._reevaluation.outcomes(assumptions) or shown
         if step.is_uncertain or assumptions.is_used or self._probe.outlook.revised:
             step = _with_previews(step, [each.preview for each in shown or ()])
+        if shown is None and self._task.args.get("state") == "absent":  # its entry has no arguments that say so
+            step = replace(step, reason=f"{step.reason}; it removes whatever its loop lists by then")
         return replace(
             step,
             assumed=assumptions.is_used,
@@ -165,6 +167,8 @@ class ExpectedItem:
         if not all(each.runs and name in facts_of(each.preview) for each in running):
             return None
         last = running[-1].preview  # it overwrites what the earlier items have set
+        if self._probe.has_outdated_source():
+            return Present(facts_of(last)[name], Doubt.REPLACED)
         doubt = Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE
         return Present(facts_of(last)[name], doubt)
 

@@ -25,7 +25,7 @@ from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model import traits
 from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.predict.probed_item import run_with_known_content
-from pyplay.planning.predict.probes import content_diffs, without_known_content
+from pyplay.planning.predict.probes import without_known_content
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.undecided_probes import can_ask_host, extra_call, tolerating_errors
 from pyplay.playbook.action_table import traits_of
@@ -171,12 +171,12 @@ class Previewer:
         resources = tuple(each for each in reported if each.change is not Change.READ)
         # What a host reports counts against its quota of the controller's memory.
         self._item.context.quota_of(self._item.host).keep(cost_of_keeping(resources))
-        diffs = content_diffs(answer.get("diff")) if diff else ()
+        diffs = self._probe.current_diffs(answer) if diff else ()
         changes = bool(answer.get("changed")) or any(each.changes for each in resources)
         if action.is_third_party and not (resources or diffs):  # it only says `changed`
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
-        if unknown_content is not None:
+        if unknown_content is not None or self._probe.has_outdated_source():
             creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
             resources = tuple(map(without_known_content, resources))
             return Preview(changes=True if creates else None, resources=resources, diffs=diffs)
@@ -191,8 +191,8 @@ class Previewer:
         return Preview(add_standard_keys(answer), changes, resources, diffs)
 
     def _is_outdated(self, resources: list[Resource]) -> bool:
-        """Whether earlier tasks are expected to change `resources`, or their sources on the controller."""
-        return any(map(self._probe.forecast.expected.disturbs, resources)) or self._probe.has_outdated_source()
+        """Whether earlier tasks are expected to change `resources`."""
+        return any(map(self._probe.forecast.expected.disturbs, resources))
 
 
 def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> bool:

@@ -24,12 +24,15 @@ from pyplay.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.contract.values import variable
 from pyplay.diagnostics.errors import AuthorError, BecomeError, TemplateError
 from pyplay.planning.calls.examine import Finding, Terms, examine
+from pyplay.planning.calls.transfers import is_transfer
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
 from pyplay.planning.model.steps import CONTROLLER, may_keep_content
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
+from pyplay.planning.predict.planned_transfers import probe_transfer
+from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.temporary_paths import TemporaryPaths
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
@@ -47,6 +50,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable, Mapping
 
     from pyplay.ledger.resources.model import Resource
+    from pyplay.planning.model.transfers import Transfer
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.plugins.network.device import Device
     from pyplay.source.shapes import ModuleOptions, Result
@@ -70,6 +74,7 @@ class ItemProbe:
         unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
         source_paths: What the action has read on the controller, such as its `src`.
         unknown_content: Set if the content of the file to write is unknown.
+        transfer: What `synchronize` would send and delete.
         outlook: What the item is expected to do to the resources that it has reported.
     """
 
@@ -85,6 +90,7 @@ class ItemProbe:
         self.is_read_only_run = self.unsure = False
         self.source_paths = set[str]()
         self.unknown_content: Unknown | None = None
+        self.transfer: Transfer | None = None
         self.outlook = InTurn()
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
         self._own_forecast = Forecast()
@@ -228,7 +234,10 @@ class ItemProbe:
         if is_third_party and await cast("TaskRemote", call.remote).device():
             return await self._run_on_device(call)
         with self.watching_sources():
-            answer, self.unknown_content = await run_with_known_content(call)
+            if is_transfer(call.task.resolved_action) and call.check_mode and unknown_in(call.args) is None:
+                answer, self.transfer = await probe_transfer(call, self.recorder, self.journal)
+            else:
+                answer, self.unknown_content = await run_with_known_content(call)
         return answer
 
     async def _run_on_device(self, call: ActionCall) -> Result:
@@ -294,13 +303,27 @@ class ItemProbe:
 
     def watching_sources(self) -> AbstractContextManager[None]:
         """Return a context that fills `source_paths`, if the item's action takes files from the controller."""
-        task = self._item.task
-        has_source = traits_of(task.resolved_action).local_file or task.kind is TaskKind.INCLUDE_TASKS
+        task, action = self._item.task, traits_of(self._item.task.resolved_action)
+        has_source = action.local_file or action.sends_files or task.kind is TaskKind.INCLUDE_TASKS
         return inputs.watching_paths(self.source_paths.add if has_source else None)
 
     def has_outdated_source(self) -> bool:
         """Whether the plan lists a change to one of `source_paths`."""
         return bool(self.files.listed_writer_of(self.source_paths))
+
+    def current_diffs(self, answer: Result) -> tuple[Mapping[str, Any], ...]:
+        """Return the diffs of `answer`, without text from a source to which the plan lists a change."""
+        diffs = content_diffs(answer.get("diff"))
+        if self.transfer is not None or not self.has_outdated_source():
+            return diffs
+        if traits_of(self._item.task.resolved_action).name != "copy":  # its text is made from all its sources
+            return ()
+        sources = (str(diff.get("after_header")) for diff in diffs)
+        return tuple(
+            diff
+            for diff, source in zip(diffs, sources, strict=True)
+            if source in self.source_paths and not self.files.listed_writer_of([source])
+        )
 
     def is_overwritten(self, resources: Iterable[Resource]) -> bool:
         """Whether a task such as `fetch` is listed as putting unknown content into the files of `resources`."""
@@ -314,8 +337,10 @@ class ItemProbe:
         """Return an `Unknown` if only the apply can tell what the item finds at `source_paths`; otherwise None."""
         action = traits_of(self._item.task.resolved_action)
         # A command that counts as a change, such as `make`, often builds the file that is copied.
-        may_be_built = action.name in ("copy", "unarchive") and self.files.has_changes
-        writer = (self.files.writer_of if may_be_built else self.files.writer_of_sources)(self.source_paths)
+        may_be_built = action.sends_files and self.files.has_changes
+        is_read_from_disk = self.transfer is not None  # so the plan holds no copy, which it could assume to stay
+        find_writer = self.files.writer_of if may_be_built or is_read_from_disk else self.files.writer_of_sources
+        writer = find_writer(self.source_paths)
         return Unknown(f"a file on the controller after '{writer.task}'") if writer else None
 
 

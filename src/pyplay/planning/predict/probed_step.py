@@ -23,7 +23,6 @@ from pyplay.planning.predict.in_turn import InTurn
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, fact_names_in, predicted_facts
 from pyplay.planning.predict.probes import (
     Judgement,
-    content_diffs,
     overwriting_task,
     recreated,
     without_known_content,
@@ -50,6 +49,8 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     if verdict is Verdict.UNDECIDED:  # `refuse` raises an error, on which the caller leaves the item to the apply
         Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
     if verdict is Verdict.FAILURE:
+        if not judgement.lacks and (stale := draft.probe.stale_source()) is not None:  # it may not be built yet
+            Unknown(f"{stale.reason}; currently: " + judgement.problem.partition("\n")[0]).refuse()
         return _conclude_failure(draft, answer, judgement)
     if verdict is Verdict.READ:
         return _conclude_read(draft, args, answer, cause)
@@ -59,8 +60,9 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     if answer.get("skipped") and verdict is Verdict.ACTION:  # it has no check mode, so the apply has nothing to compare
         draft.recorder.calls.clear()
     harmless = verdict is Verdict.ACTION and draft.is_harmless(args)
+    diffs, transfer = draft.probe.current_diffs(answer), draft.probe.transfer
     draft.step = step = draft.new_step(
-        verdict, settled=not reason, reason=reason, harmless=harmless, diffs=content_diffs(answer.get("diff"))
+        verdict, settled=not reason, reason=reason, harmless=harmless, diffs=diffs, transfer=transfer
     )
     # A file that looks right now must still be written, if an earlier task removes its directory.
     if cause and (gone := recreated(step.resources, draft.probe.forecast)):

@@ -24,7 +24,8 @@ class Doubt(IntEnum):
 
     NONE = 0  # no planned change is known to affect it
     OUTDATED = 1  # a planned change affects it, as when `find` lists a directory that will get a new file
-    INVENTED = 2  # it is the empty output that `--check` makes up for a command
+    REPLACED = 2  # it comes from a file that a planned change rewrites, so no preview shows it
+    INVENTED = 3  # it is the empty output that `--check` makes up for a command
 
 
 class Unset(Enum):
