@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
 
 import pytest
 from random_projects.controller_reads import PLUGINS
@@ -89,18 +91,12 @@ def test_a_preview_shows_the_present_value(pyplay, reader):
 
 
 @pytest.mark.sample(3)
-@pytest.mark.parametrize("reader", sorted(READERS.keys() - {"test-plugin", "pipe"}))
+@pytest.mark.parametrize("reader", sorted(READERS.keys() - {"test-plugin"}))
 def test_no_preview_shows_a_value_that_the_plan_replaces(pyplay, reader):
     text, tasks = READERS[reader]
     files = {"wanted": text.replace("WORD", "new"), "data/file": text.replace("WORD", "old")}
     write(pyplay, [WRITERS["copy"], *tasks], files)
     assert "+old" not in succeed(pyplay, "plan", "site.yml")
-
-
-def test_no_preview_shows_what_is_slurped_from_a_file_that_the_plan_replaces(pyplay):
-    tasks = [WRITERS["copy"], {"slurp": {"src": f"{DATA}/file"}, "register": "got"}, out("got.content | b64decode")]
-    write(pyplay, tasks, {"wanted": "new", "data/file": "old"})
-    assert "+(known after apply)" in succeed(pyplay, "plan", "site.yml")
 
 
 def test_a_removal_is_not_previewed_with_names_that_the_plan_replaces(pyplay):
@@ -224,3 +220,30 @@ def test_a_strict_apply_stops_at_a_template_that_a_command_has_rewritten(pyplay)
     write(pyplay, [WRITERS["command"], *READERS["template"][1]], {"data/file": "old", "wanted": "new"})
     done = pyplay("apply", "site.yml", "--auto-approve", "--strict")
     assert (done.code, (pyplay.root / "out").exists()) == (6, False)
+
+
+def test_a_converged_fetch_is_no_work_but_the_apply_looks_again(pyplay):
+    write(pyplay, [WRITERS["fetch"], *READERS["copy"][1]], dict.fromkeys(("wanted", "data/file", "out"), "old"))
+    assert "Nothing to do" in succeed(pyplay, "plan", "site.yml", "--detailed-exitcode", "-o", "x.plan")
+    pyplay.write({"wanted": "new"})
+    succeed(pyplay, "apply", "x.plan", "--strict")
+    assert (pyplay.root / "out").read_text() == "new"
+
+
+def test_a_request_uploads_the_file_that_was_planned(pyplay):
+    received = []
+
+    class Receiver(BaseHTTPRequestHandler):
+        def do_PUT(self):
+            received.append(self.rfile.read(int(self.headers["Content-Length"])))
+            self.send_response(200)
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Receiver) as server:
+        request = {"url": f"http://127.0.0.1:{server.server_port}", "method": "PUT", "use_proxy": False}
+        write(pyplay, [{"uri": {**request, "src": "data/file"}}], {"data/file": "planned"})
+        succeed(pyplay, "plan", "site.yml", "-o", "x.plan")
+        pyplay.write({"data/file": "edited"})
+        Thread(target=server.handle_request, daemon=True).start()
+        succeed(pyplay, "apply", "x.plan")
+    assert received == [b"planned"]

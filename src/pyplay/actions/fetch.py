@@ -75,6 +75,22 @@ async def run(call: ActionCall) -> Result:
         incoming.discard()
 
 
+async def result_if_unchanged(call: ActionCall) -> Result | None:
+    """Return what `run` would, if the controller has the file already. This only reads, so a plan may ask."""
+    src, dest = text(call.args, "src"), text(call.args, "dest")
+    if not src or not dest or src.startswith("~"):
+        return None
+    place = call.templar.basedir, call.delegate or call.host, src, dest, _OPTIONS.check(call.args)["flat"]
+    target = await _with_controller(call, inputs.on_controller, _local_path, *place)
+    stored = await _with_controller(call, inputs.view().create_on_controller, _IncomingFile, target)
+    if (checksum := await _with_controller(call, stored.stored_digest, "sha1")) is None:
+        return None
+    module_args = {"src": src, "dest": dest, "fail_on_missing": False, "_send": False}
+    if (await call.remote.module("fetch", module_args, check_mode=False)).get("checksum") != checksum:
+        return None
+    return await _describe(call, stored, target, {"changed": False, "checksum": checksum, "file": src})
+
+
 async def _with_controller(call: ActionCall, function: Callable[..., Any], *args: Any) -> Any:
     """Return `function(*args)`. While a cluster's worker waits for the controller, its other hosts go on."""
 

@@ -61,12 +61,12 @@ def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> 
 def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
     """Return the resources for which the planned `steps` show a change, whether certain or only expected.
 
-    "May change" does not cover those that the apply has `removed`.
+    "May change" does not cover one that the plan has as staying, but that the apply has `removed`.
     """
     shown: set[ResourceId] = set()
     for step in steps:
         if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
-            shown.update(resource.id for resource in step.resources if resource.id not in removed)
+            shown.update(each.id for each in step.resources if each.after is None or each.id not in removed)
         shown.update(resource.id for resource in step.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
         shown.update(resource.id for resource in step.resources if "content" in resource.unknown)

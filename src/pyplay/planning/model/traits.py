@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast, first_cause
 from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.model import TaskKind
 from pyplay.source.shapes import is_list
 from pyplay.templating.unknowns.value import AFTER_APPLY, Unknown
 
@@ -46,6 +47,12 @@ def is_bare_command(task: Task, args: ModuleOptions) -> bool:
     line = args.get("_raw_params") or args.get("cmd")
     calls_command_module = traits_of(task.resolved_action).is_command_or_shell
     return calls_command_module and len(args) == 1 and bool(line)
+
+
+def is_reloading_handler(task: Task, args: ModuleOptions) -> bool:
+    """Whether `task` is a handler that only reloads systemd. That reports no change, but is why it is notified."""
+    is_systemd = traits_of(task.resolved_action).name in ("systemd", "systemd_service")
+    return is_systemd and task.kind is TaskKind.HANDLER and args.keys().isdisjoint(("name", "service", "unit"))
 
 
 def is_really_skipped(task: Task, args: ModuleOptions) -> bool:

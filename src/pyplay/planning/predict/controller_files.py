@@ -47,7 +47,11 @@ class ControllerFiles:
 
     def any_writer(self, paths: Collection[str] = ()) -> Writer | None:
         """Return a task that may change anything at all. Only a listed change to `paths` makes a value outdated."""
-        return _writer(self.listed_writer_of(paths), self._possible.first or self._task_writing_anywhere())
+        if task := self.listed_writer_of(set(paths) - {"/"}):
+            return Writer(task, Doubt.REPLACED)
+        if task := self.listed_writer_of(paths):  # a program may read any file, but is not known to read that one
+            return Writer(task, Doubt.OUTDATED)
+        return _writer("", self._possible.first or self._task_writing_anywhere())
 
     def writer_of(self, paths: Collection[str]) -> Writer | None:
         """Return a task that may change one of `paths`."""

@@ -15,6 +15,7 @@ from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, UNSEEN, Effect
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.predict.controller_files import LISTED_WRITES
+from pyplay.planning.predict.forecast_log import unlisted_files_of
 from pyplay.playbook.action_table import traits_of
 from pyplay.source import inputs
 from pyplay.source.booleans import read_boolean
@@ -87,6 +88,15 @@ class Effects:
             self.mark(LISTED_WRITES, UNSEEN)
         elif paths := download.paths if download else self._listed_paths(step, args):
             self.journal.add(LISTED_WRITES, Effect(task=step.name, paths=paths))
+
+    def add_unlisted_files(self, step: Step, args: ModuleOptions) -> None:
+        """Note where the listed `step` may leave files: in a new home, or at a path that a third-party module gets."""
+        made = [each for each in step.resources if each.implied and each.change is Change.CREATE]
+        paths = [path for each in made for path in each.writes if path.endswith("/")]
+        if traits_of(self.task.resolved_action).is_third_party and not step.managed:
+            paths += traits.paths_in(args)
+        if paths:
+            self.journal.add(unlisted_files_of(self.machine), Effect(task=step.name, paths=tuple(paths)))
 
     def _listed_paths(self, step: Step, args: ModuleOptions) -> tuple[str, ...]:
         resources = [each for each in (*step.resources, *step.preview) if each.change is not Change.READ]

@@ -31,6 +31,11 @@ def variables_of(host: str) -> str:
     return f"variables of {host}"
 
 
+def unlisted_files_of(machine: str) -> str:
+    """Return the name of the pseudo-machine with the paths at which listed tasks leave files that no plan can name."""
+    return f"unlisted files of {machine}"
+
+
 class ForecastLog:
     """Reads and writes the journal at `path`, which only the processes of this plan can open.
 

@@ -32,6 +32,8 @@ def collecting_signs(paths: set[str], call: Call) -> Generator[None]:
     _install_hook()
     args, options = call.arguments
     arguments: list[object] = [*args, *(options.values() if options else ())]
+    if call.kind == "lookup":  # its terms may be command lines
+        arguments += [word for each in args if isinstance(each, str) for word in each.split()]
     names = {each.rstrip("/") for each in arguments if isinstance(each, str) and _is_path(each.rstrip("/"))}
     if call.kind == "lookup" and inputs.view().is_remote:  # it runs on another machine
         names.add("/")

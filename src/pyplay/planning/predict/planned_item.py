@@ -146,8 +146,10 @@ class PlannedItem:
             self._draft.step = await with_probes(step, self._probe)
         await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
         if (step := self._draft.step) is not None and _is_listed_work(step):
-            self._draft.effects.add_listed(step, self._item.arguments or {})
-            self._probe.temporary_paths.add_work(self._item.task, self._item.arguments or {})
+            args = self._item.arguments or {}
+            self._draft.effects.add_listed(step, args)
+            self._draft.effects.add_unlisted_files(step, args)
+            self._probe.temporary_paths.add_work(self._item.task, args)
         return result
 
     async def _add_expectation(self, predicted: Unknown | None) -> None:

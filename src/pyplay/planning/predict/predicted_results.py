@@ -101,6 +101,8 @@ class ResultShape:
         """Return the `changed` of the real result, before `changed_when` is applied, or None if it is unknown."""
         if not step.settled:
             return None
+        if traits.is_reloading_handler(self.task, args):
+            return bool(answer.get("changed"))
         if step.transfer and (args.get("quiet") or args.get("link_dest")):  # these hide changes from the module
             return None
         if self._is_command:

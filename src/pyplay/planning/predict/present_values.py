@@ -71,8 +71,7 @@ def present_result(
     members = _after_conditions(predicted.derived(members=members), shape, templar, unknown) or members
     if traits_of(task.resolved_action).is_command_or_shell:
         return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Doubt.INVENTED))
-    doubt = Doubt.REPLACED if traits_of(task.resolved_action).name == "slurp" else Doubt.OUTDATED
-    return predicted.derived(members=members, present=Present(answer, doubt) if answer else None)
+    return predicted.derived(members=members, present=Present(answer, Doubt.OUTDATED) if answer else None)
 
 
 def _after_conditions(result: Any, shape: ResultShape, templar: Templar, unknown: Unknown) -> dict[str, Any] | None:

@@ -97,7 +97,7 @@ class Previewer:
                 answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-            if traits.always_runs(task, args) or restarts(args):
+            if traits.always_runs(task, args) or restarts(args) or traits.is_reloading_handler(task, args):
                 return Preview(changes=True)
             if runs and action.is_command_or_shell and unknown_in(args) is None and self._can_ask():
                 return await self._check(templar, args)  # it has `creates` or `removes`

@@ -16,6 +16,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager, suppress
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.actions import fetch
 from pyplay.actions.base import ActionCall, ActionFailed
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content
@@ -233,12 +234,24 @@ class ItemProbe:
         is_third_party = traits_of(call.task.resolved_action).is_third_party
         if is_third_party and await cast("TaskRemote", call.remote).device():
             return await self._run_on_device(call)
+        if answer := await self._unchanged_fetch(call):
+            self.unsure = True  # the file may change by itself, as a log does, and the apply then fetches it
+            return answer
         with self.watching_sources():
             if is_transfer(call.task.resolved_action) and call.check_mode and unknown_in(call.args) is None:
                 answer, self.transfer = await probe_transfer(call, self.recorder, self.journal)
             else:
                 answer, self.unknown_content = await run_with_known_content(call)
         return answer
+
+    async def _unchanged_fetch(self, call: ActionCall) -> Result | None:
+        """Return the result of a `fetch` whose two files are equal, if no earlier task may write either of them."""
+        if traits_of(call.task.resolved_action).name != "fetch" or unknown_in(call.args) is not None:
+            return None
+        if self.is_read_only_run or self.forecast.first or self.forecast.task_with_mark(UNSEEN):
+            return None
+        answer = await fetch.result_if_unchanged(call)
+        return answer if answer and self.files.writer_of([answer["dest"]]) is None else None
 
     async def _run_on_device(self, call: ActionCall) -> Result:
         """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""

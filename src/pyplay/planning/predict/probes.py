@@ -20,7 +20,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
-from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped
+from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped, is_reloading_handler
 from pyplay.planning.model.values import to_stored
 from pyplay.source.shapes import ResultView, is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
@@ -85,7 +85,8 @@ def judge(
         return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED, cause)
     if answer.get("skipped") and not managed and not is_really_skipped(task, args):  # it has no check mode
         return Judgement(Verdict.ACTION)
-    return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.NONE, cause)
+    acts = answer.get("changed") or is_reloading_handler(task, args)
+    return Judgement(Verdict.ACTION if acts else Verdict.NONE, cause)
 
 
 def _task_that_disturbs(resources: Sequence[Resource], forecast: Forecast) -> str:

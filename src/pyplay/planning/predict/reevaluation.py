@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
+from pyplay.planning.predict.forecast_log import unlisted_files_of
 from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear, restarts
 from pyplay.planning.predict.probes import has_new_source
 from pyplay.planning.record.item_recorder import contacts_host
@@ -111,6 +112,13 @@ class Reevaluation:
         """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
         step, expected = self._step, self._probe.forecast.expected
         if step.replacement or self._probe.has_outdated_source() or self._probe.is_overwritten(step.resources):
+            return True
+        if not any(step.resources):  # only its arguments tell what it depends on
+            return is_read_outdated(self._task, self._item.arguments or {}, self._probe.forecast)
+        unlisted = self._probe.journal.forecast(unlisted_files_of(self._probe.machine()))
+        if any(
+            each.id.kind == "path" and unlisted.writes(each.id.identity) for each in step.managed if not each.before
+        ):
             return True
         return self._probe.outlook.is_open or any(has_new_source(each, expected) for each in step.resources)
 

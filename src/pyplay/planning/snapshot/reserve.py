@@ -20,6 +20,7 @@ from pyplay.planning.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
 from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
 from pyplay.source import inputs
+from pyplay.source.shapes import is_map
 from pyplay.templating.lookups.search import candidates
 
 if TYPE_CHECKING:
@@ -126,11 +127,21 @@ def _listed(directory: str) -> list[str]:
     return []
 
 
+def _uploads(args: ModuleOptions) -> list[str]:
+    """Return the files of a request: its `src`, and those of its form."""
+    names, body = [args.get("src")], args.get("body")
+    if args.get("body_format") == "form-multipart" and is_map(body):
+        names += (field.get("filename") for field in body.values() if is_map(field) and field.get("content") is None)
+    return [name for name in names if name and isinstance(name, str)]
+
+
 def _file_names(task: Task, args: ModuleOptions) -> Iterator[str]:
     """Yield the controller's files that `args` name. For a templated name, yield its known directory."""
     if args.get("remote_src"):
         return
     traits = traits_of(task.resolved_action)
+    if traits.name == "uri":  # a plan sends no request, so it has not read what that uploads
+        yield from _uploads(args)
     options = ("_raw_params", "file") if traits.statement else traits.local_file
     for option in options:
         value = args.get(option)
