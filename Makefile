@@ -104,12 +104,12 @@ coverage: $(VENV)/.installed-dev
 bench-scaling: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -q benchmarks/scaling
 
-bench: $(VENV)/.installed-bench
-	$(BIN)/python benchmarks/run.py
+bench: $(VENV)/.installed-bench $(VENV)/.collections
+	$(BIN)/python benchmarks/run.py --collections $(VENV)/collections
 	$(BIN)/python benchmarks/report.py
 
-bench-full: $(VENV)/.installed-bench $(VENV)/.rivals
-	$(BIN)/python benchmarks/run.py --ansible $(VENV)/ansible/bin --rivals $(VENV)/rivals/bin
+bench-full: $(VENV)/.installed-bench $(VENV)/.rivals $(VENV)/.collections
+	$(BIN)/python benchmarks/run.py --collections $(VENV)/collections --ansible $(VENV)/ansible/bin --rivals $(VENV)/rivals/bin
 	$(BIN)/python benchmarks/report.py
 
 # Your own playbooks: ROLES is their directory. They change the hosts of INVENTORY.
@@ -169,6 +169,10 @@ $(ORACLE)/.installed:
 	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 13) and "ansible-core needs Python 3.13 or newer: make ORACLE_PYTHON=/path/to/python3.13")'
 	$(ORACLE_PYTHON) -m venv $(ORACLE)
 	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict redis python-memcached
+	touch $@
+
+$(VENV)/.collections: $(VENV)/.created
+	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --no-compile --target $(VENV)/collections ansible==12.3.0
 	touch $@
 
 $(VENV)/.rivals: $(VENV)/.created

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import filecmp
 import re
+import shlex
+import shutil
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -22,6 +24,8 @@ FLEET = (1, 50, 500)
 """How many hosts are pinged."""
 FILES = 10 + 8 + 4 + 1
 """The number of files that W1 leaves on a host."""
+LIKE_PYENV = "mkdir -p ~/shims; PATH=~/shims:$PATH; sh -c 'touch ~/shims/.lock; sleep 0.1; rm ~/shims/.lock'"
+"""A line for `.bashrc` where pyenv is not installed."""
 
 
 @dataclass(frozen=True)
@@ -36,6 +40,7 @@ class Workload:
     runs: int = 0  # instead of --runs
     big: bool = False  # it transfers the large file, so the hosts' memory is sampled
     beside: str = ""  # the preceding workload; the two are interleaved, and their ratio is a mark
+    profile: str = ""  # the hosts' ~/.bashrc
 
 
 @dataclass(frozen=True)
@@ -46,6 +51,7 @@ class Field:
     directory: Path
     core: Path | None  # of ansible-playbook
     rivals: Path | None  # of ansible-playbook with Mitogen, and of pyinfra
+    collections: Path | None = None  # holds community.general and community.crypto
 
     def over_ssh(
         self, playbook: Path, count: int, *words: str, floor: str = "", far: bool = False, rivals: str = ""
@@ -81,6 +87,8 @@ def workloads(field: Field) -> Iterator[Workload]:
     yield from changes(field)
     yield from other_work(field)
     yield from large(field)
+    yield from collections(field)
+    yield from profiles(field)
     yield from trees(field)
     yield from accumulations(field)
     yield from controller_only(field)
@@ -193,6 +201,29 @@ def large(field: Field) -> Iterator[Workload]:
     yield Workload("w12@10", "W12, 10 hosts", ten, done(10), fresh=True, beside="w12@1")
     small = field.over_ssh(DIRECTORY / "w1" / "site.yml", 1)
     yield Workload("w12-w1@1", "W1, cold, 1 host, beside W12", small, answered(1), fresh=True, beside="w12@1")
+
+
+def collections(field: Field) -> Iterator[Workload]:
+    """Yield W13. The hosts use this Python, since it has `cryptography`."""
+    if field.collections is None:
+        return
+    python = f"ansible_python_interpreter={shlex.quote(sys.executable)}"
+    calls = field.over_ssh(DIRECTORY / "collections" / "site.yml", 1, "-e", python, rivals="core mitogen")
+    path = {"ANSIBLE_COLLECTIONS_PATH": str(field.collections.resolve())}
+    calls = {name: replace(call, environment=call.environment | path) for name, call in calls.items()}
+    title = "W13, 30 ini_file and 20 openssl_privatekey, cold, 1 host"
+    yield Workload("w13@1", title, calls, files_done(field.hosts, 1, 50), fresh=True)
+
+
+def profiles(field: Field) -> Iterator[Workload]:
+    """Yield W1 for a user whose `.bashrc` starts pyenv."""
+    what, profile = "a stand-in for pyenv", LIKE_PYENV
+    if pyenv := shutil.which("pyenv"):
+        what, profile = "pyenv", f'PATH={shlex.quote(str(Path(pyenv).parent))}:$PATH; eval "$(pyenv init -)"'
+    calls = field.over_ssh(DIRECTORY / "w1" / "site.yml", 1, rivals="core mitogen")
+    done, title = files_done(field.hosts, 1, FILES), f"W1 with {what} in `.bashrc`, 1 host"
+    yield Workload("w1-profile-cold@1", f"{title}, cold", calls, done, fresh=True, profile=profile)
+    yield Workload("w1-profile@1", f"{title}, warm", calls, done, beside="w1-profile-cold@1", profile=profile)
 
 
 def trees(field: Field) -> Iterator[Workload]:

@@ -63,7 +63,8 @@ def run_one(workload: Workload, name: str, call: Call, hosts: Hosts) -> dict[str
     if workload.big:
         (hosts.work / "bench0000").mkdir(parents=True)
         hosts.make_big()
-    result, output = measure(call, hosts, big=workload.big)
+    with hosts.with_profile(workload.profile):
+        result, output = measure(call, hosts, big=workload.big)
     if not workload.check(output):
         raise SystemExit(f"{workload.name}, {name}: the work was not done:\n{output[-2000:]}")
     summary = f"{result['wall']:7.2f} s wall {result['cpu']:7.2f} s CPU {result['hosts_cpu']:6.2f} s hosts"
@@ -111,6 +112,7 @@ def main() -> None:
     parser.add_argument("--ansible", type=Path, help="directory of ansible-playbook")
     parser.add_argument("--rivals", type=Path, help="directory of ansible-playbook with Mitogen, and of pyinfra")
     parser.add_argument("--baseline", type=Path, help="the Python of another installation of pyplay")
+    parser.add_argument("--collections", type=Path, help="where community.general and community.crypto are, for W13")
     parser.add_argument("--python", default="/usr/bin/python3", help="the hosts' interpreter")
     parser.add_argument("--out", type=Path, default=HERE / "results.json")
     options = parser.parse_args()
@@ -125,11 +127,12 @@ def main() -> None:
         sshd(Path(name), FLEET[-1], options.python) as hosts,
     ):
         tables = {"forks": lambda: forks(hosts), "growth": lambda: growth(hosts, Path(name))}
-        groups = grouped(workloads(Field(hosts, Path(name), options.ansible, options.rivals)))
+        groups = grouped(workloads(Field(hosts, Path(name), options.ansible, options.rivals, options.collections)))
         known = [*(workload.name for group in groups for workload in group), *tables]
         if unknown := set(options.only or ()).difference(known):
             parser.error(f"there is no {', '.join(sorted(unknown))}; known are {', '.join(known)}")
-        kept["workloads"] = {name: kept["workloads"][name] for name in known if name in kept["workloads"]}
+        lasting = (*known, "w13@1")  # its figures outlast a run without --collections
+        kept["workloads"] = {name: kept["workloads"][name] for name in lasting if name in kept["workloads"]}
         for group in groups:
             if options.only is not None and not any(workload.name in options.only for workload in group):
                 continue

@@ -73,6 +73,17 @@ class Hosts:
         """The large file that is uploaded and downloaded."""
         return self.inventory.with_name("big.bin")
 
+    @contextlib.contextmanager
+    def with_profile(self, text: str) -> Iterator[None]:
+        """Give the hosts this `.bashrc`, unless it is empty, while the context lasts."""
+        path = self.inventory.with_name(".bashrc")
+        if text:
+            path.write_text(f"{text}\n")
+        try:
+            yield
+        finally:
+            path.unlink(missing_ok=True)
+
     def make_big(self) -> None:
         """Make the large file, once."""
         if not self.big.exists():

@@ -24,6 +24,8 @@ COMMANDS = {
     "benchmarks/report.py benchmarks/results.json {tmp}/performance.md": "W1",
     "benchmarks/roles.py {tmp} -i {lab}/inventory.ini --ansible {oracle}": "pyplay",
     "benchmarks/run.py --only w1-far@1 --runs 1 --out {tmp}/results.json": "pyplay",
+    "benchmarks/run.py --only w1-profile@1 --runs 1 --out {tmp}/results.json": "w1-profile@1 +pyplay",
+    "benchmarks/run.py --only w13@1 --collections {tmp} --runs 1 --out {tmp}/results.json": "w13@1 +pyplay",
     "benchmarks/status.py --hosts 5 --days 2": r"\d",
     "-m benchmarks.plugins.action_cost 1": "forked",
     "-m benchmarks.plugins.imports {collections}/ansible_collections": r"\d",
@@ -49,6 +51,9 @@ def test_every_benchmark_has_a_command():
 def test_a_benchmark_runs(command, tmp_path):
     shutil.copy(ROOT / "docs/reference/performance.md", tmp_path)
     (tmp_path / "ping.yml").write_text("- {hosts: h1, gather_facts: false, tasks: [ping: ]}")
+    if "--collections" in command:
+        wanted = [f"ansible_collections/community/{name}/*" for name in ("general", "crypto")]
+        subprocess.run(["unzip", "-q", os.environ["PYPLAY_ANSIBLE_WHEEL"], *wanted, "-d", tmp_path], check=True)
     places = {
         "tmp": tmp_path,
         "lab": os.environ.get("LAB_DIR", "/var/tmp/lab"),
