@@ -346,16 +346,16 @@ def test_any_python_program_is_a_module(tmp_path: Path, text: str) -> None:
 
 
 @pytest.mark.equipped
-def test_third_party_modules_see_the_path_of_a_plain_python(tmp_path: Path) -> None:
+@pytest.mark.parametrize("extra", ["", "/opt/extra"])
+def test_third_party_modules_see_the_path_of_a_plain_python(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, extra: str
+) -> None:
+    monkeypatch.setenv("PYTHONPATH", extra)
     python = PYTHONS[-1]
     text = "import json, sys, site\nprint(json.dumps({'path': sys.path[:], 'user': site.ENABLE_USER_SITE}))\n"
     seen = run_module(tmp_path, text, interpreter=str(python))
     line = "import json, sys, site; print(json.dumps({'path': sys.path[1:], 'user': site.ENABLE_USER_SITE}))"
-    plain = json.loads(
-        subprocess.run(
-            [str(python), "-c", line], capture_output=True, check=True, env={**os.environ, "PYTHONPATH": ""}
-        ).stdout
-    )
+    plain = json.loads(subprocess.run([str(python), "-c", line], capture_output=True, check=True).stdout)
     assert seen == plain
 
 

@@ -206,20 +206,21 @@ def test_which_modules_need_the_hosts_packages(tmp_path: Path, text: str, *, nee
 @pytest.mark.parametrize(
     ("text", "early"),
     [
-        ("from ansible.module_utils import plain\n", ["ansible.module_utils.plain"]),
-        ("from ansible.module_utils import outside\n", []),
-        ("from ansible.module_utils import through, plain\n", ["ansible.module_utils.plain"]),
-        ("from ansible.module_utils import round_a\n", []),
-        ("from ansible.module_utils import late\n", ["ansible.module_utils.late"]),
+        ("from ansible.module_utils import plain\n", ["ansible.module_utils", "json"]),
+        ("from ansible.module_utils import outside\n", ["ansible.module_utils"]),
+        ("from ansible.module_utils import through, plain\n", ["ansible.module_utils", "json"]),
+        ("from ansible.module_utils import round_a\n", ["ansible.module_utils"]),
+        ("from ansible.module_utils import late\n", ["ansible.module_utils"]),
+        ("from ansible.module_utils import mixed\n", ["ansible.module_utils", "ansible.module_utils.basic"]),
         ("import json, requests\n", ["json"]),
     ],
 )
-def test_a_part_that_probes_for_libraries_is_not_imported_before_the_fork(
+def test_only_our_own_parts_and_the_standard_library_are_imported_before_the_fork(
     tmp_path: Path, text: str, early: list[str]
 ) -> None:
-    """The Runner has no site-packages on its path, so the part would remember the library as missing."""
     parts = {
         "plain": "import json\n",
+        "mixed": "import readline, requests\nfrom ansible.module_utils import basic\n",
         "outside": "try:\n    import requests\nexcept ImportError:\n    requests = None\n",
         "through": "from ansible.module_utils.outside import requests\n",
         "round_a": "from ansible.module_utils import round_b\n",
@@ -230,6 +231,13 @@ def test_a_part_that_probes_for_libraries_is_not_imported_before_the_fork(
         write_module(tmp_path / "module_utils", f"{name}.py", source)
     write_module(tmp_path / "library", "m.py", text)
     assert builder(tmp_path / "library").build("m").imports == tuple(early)
+
+
+def test_our_part_that_probes_for_a_library_is_not_imported_before_the_fork(tmp_path: Path) -> None:
+    """The Runner has no site-packages on its path, so the part would remember the library as missing."""
+    module = built(tmp_path, "import ansible.module_utils.common.yaml\n")
+    assert "ansible.module_utils.common.yaml" in set(module.compiles) - set(module.imports)
+    assert module.libraries == ("yaml",)
 
 
 # -- imports --------------------------------------------------------------------------------------------------------
@@ -268,7 +276,7 @@ def test_parts_are_found_through_each_other(tmp_path: Path) -> None:
         "ansible", "ansible.module_utils", "ansible.module_utils.one", "ansible.module_utils.pack",
         "ansible.module_utils.pack.three", "ansible.module_utils.pack.two",
     ]  # fmt: skip
-    assert module.imports == ("json", "ansible.module_utils.one")
+    assert module.imports == ("json", "ansible.module_utils", "socket")
 
 
 def test_a_source_for_another_python_is_left_to_the_host(tmp_path: Path) -> None:

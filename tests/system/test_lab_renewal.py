@@ -141,3 +141,26 @@ def test_without_shared_connections_a_task_sees_what_a_new_login_would(lab, ssh_
 def test_raw_finds_no_process_by_its_own_line(lab) -> None:
     done = lab.pyplay("adhoc", "-i", lab.inventory(), "h1", "-m", "raw", "-a", "pgrep -af no-such-daemon")
     assert ("rc=1" in done.out, "pgrep" in done.out) == (True, False), done.out
+
+
+def test_a_profile_is_not_run_for_tasks_that_cannot_see_it(lab) -> None:
+    lab("reset", "h1")
+    lab.exec("h1", "cd /srv; install -d -o deploy w; echo 'echo >>/srv/w/starts; cat /srv/w/mask || echo 22' >/opt/m")
+    lab.exec("h1", "chmod a+r /opt/m; " + BASHRC("umask $(sh /opt/m 2>/dev/null)"))
+    lab.write("source", "text")
+    done = lab.play(
+        """
+- hosts: h1
+  gather_facts: false
+  tasks:
+    - copy: {dest: /srv/w/mask, content: "77", mode: "0644"}
+    - file: {path: /srv/w/a/b, state: directory, mode: "0755"}
+    - copy: {dest: /srv/w/copied, src: source, mode: "0644"}
+    - template: {dest: /srv/w/rendered, src: source, mode: "0644"}
+    - lineinfile: {path: /srv/w/copied, line: more}
+    - {slurp: {src: /srv/w/starts}, register: said, failed_when: said.content | b64decode | length != 2}
+    - {copy: {dest: /srv/w/masked, content: x}, register: said, failed_when: said.mode != "0600"}
+"""
+    )
+    lab("reset", "h1")
+    assert done.code == 0, done.out

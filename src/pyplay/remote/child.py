@@ -176,6 +176,8 @@ def run_python(runner, call, module, pipes):
         for name in set(runner.imported).union(module.table):
             sys.modules.pop(name, None)
     if module.needs_site:
+        if runner.libraries:
+            sys.meta_path.insert(1, runner.libraries)
         run_site()
     if sys.version_info < (3, 7) and "random" in sys.modules:
         sys.modules["random"].seed()

@@ -11,7 +11,8 @@ Ansible starts a shell, sudo and Python for each task. The Runner has done that 
 
 The last three read fixed files. A start-up file can read anything, so it is not guessed at: the shell is started with
 `-x`, and its *trace* says what it did. The login has changed if a later trace differs. To make that cheap, the shell is
-traced again only if a path in the trace has changed, or if a task has reported a change.
+traced again only if a path in the trace has changed, or if a task has reported a change, and only for a call that can
+see the result. What the start-up files write themselves is no reason to trace them again.
 
 What sshd sets up for a connection lasts as long as that connection, as under Ansible. Python 3.6 and up.
 """
@@ -29,6 +30,9 @@ LIBRARY_FILES = (
     "/etc/ld.so.preload",
     "/usr/lib/locale",
     "/usr/lib/locale/locale-archive",
+    "/etc/ssl/openssl.cnf",
+    "/etc/pki/tls/openssl.cnf",
+    "/etc/crypto-policies/back-ends/opensslcnf.config",
 )
 BECOME_FILES = (
     "/etc/passwd",
@@ -85,7 +89,7 @@ class Login:
             home = os.path.expanduser("~" + os.environ.get("SUDO_USER", ""))
             self._files += [path.replace("~", home, 1) for path in STARTUP_FILES]
         if shell is not None:
-            self._shell = [shell or os.environ.get("SHELL") or "/bin/sh", *(["-l"] if profile else [])]
+            self._shell = [shell or own_shell(become=become), *(["-l"] if profile else [])]
             self._files += [os.path.expanduser(path) for path in STARTUP_FILES + (PROFILES if profile else ())]
         self._directory = os.environ.get("PWD", "/")
         self._inode = stamps_of([self._directory])[0][1:3]
@@ -93,16 +97,25 @@ class Login:
         self._is_stale = False
         self._state, self._trace = self._read_state(), trace_shell(self._shell)
         self._is_opaque = bool(self._shell) and not is_transparent(self._trace)
-        self._watch()
+        self._fixed = Watch(set(self._state))
+        self._traced = self._watch_trace()
+        self._written = set()  # the paths that changed during the last trace
 
-    def has_changed(self, changes: int) -> bool:
-        """Whether a new login would differ. `changes` counts the changes that this host's tasks have reported."""
-        before, self._changes = self._changes, changes
-        if before is None or self._is_stale:  # the first call is the one that this login was made for
-            return self._is_stale
-        if stamps_of(self._watched) != self._stamps or (self._is_opaque and changes != before):
-            self._watch()
-            self._is_stale = self._read_state() != self._state or self._trace_differs()
+    def has_changed(self, changes: int, *, sees_shell: bool = True) -> bool:
+        """Whether a new login would differ. `changes` counts the changes that this host's tasks have reported.
+
+        Unless the call `sees_shell`, a trace that is due is left to a later call.
+        """
+        if self._changes is None:  # the first call is the one that this login was made for
+            self._changes = changes
+            return False
+        if not self._is_stale and self._fixed.has_moved():
+            self._fixed = Watch(set(self._state))
+            self._is_stale = self._read_state() != self._state
+        if self._shell and sees_shell and not self._is_stale:
+            before, self._changes = self._changes, changes
+            if (self._is_opaque and changes != before) or self._traced.changed_paths():
+                self._is_stale = self._trace_again()
         return self._is_stale
 
     def _read_state(self) -> dict:
@@ -118,23 +131,104 @@ class Login:
         state[self._directory] = stamps_of([self._directory])[0][1:3] or self._inode
         return state
 
-    def _watch(self) -> None:
-        """Choose the paths that are compared before each call. A directory stands for the files that it lacks."""
-        paths = set(self._state).union(paths_in(self._trace))
-        self._watched = list({nearest_existing(path) for path in paths})
-        self._stamps, now = stamps_of(self._watched), time.time()
-        if any(stamp and abs(now - stamp[0]) < CLOCK_TICK for stamp in self._stamps):
-            self._stamps = None
+    def _watch_trace(self) -> "ContentWatch":
+        return ContentWatch(paths_in(self._trace).union(self._state) if self._shell else set())
+
+    def _trace_again(self) -> bool:
+        """Trace the shell, and return whether it starts differently."""
+        self._traced = self._watch_trace()
+        differs = self._trace_differs()
+        # What changes during one trace may be another task's work. If it does so again, it is the shell's own.
+        before, self._written = self._written, self._traced.changed_paths()
+        self._traced.accept(before & self._written)
+        return differs
 
     def _trace_differs(self) -> bool:
         """Whether the shell now starts differently. A line that differs every time, as with `$$`, does not count."""
         trace = trace_shell(self._shell)
-        if trace == self._trace:
+        # The commands of a pipeline are traced in any order.
+        if sorted(trace) == sorted(self._trace):
             return False
         again = trace_shell(self._shell)
-        # The commands of a pipeline are traced in any order.
         steady = set(trace).intersection(again)
         return len(trace) != len(self._trace) or not steady.issubset(self._trace)
+
+
+class Watch:
+    """The stamps of some paths. A directory stands for the files that it lacks."""
+
+    def __init__(self, paths: set) -> None:
+        self._paths = list({nearest_existing(path) for path in paths})
+        self._stamps = stamps_of(self._paths)
+        self._is_unsure = is_recent(self._stamps)
+
+    def has_moved(self) -> bool:
+        """Whether any of the paths may have changed."""
+        return self._is_unsure or stamps_of(self._paths) != self._stamps
+
+
+class ContentWatch:
+    """Like `Watch`, but a directory in which a lock file has come and gone counts as unchanged."""
+
+    def __init__(self, paths: set) -> None:
+        self._stamps, self._listings = {}, {}
+        self.accept({nearest_existing(path) for path in paths})
+
+    def accept(self, paths: set) -> None:
+        """Take the present state of `paths` as the one to compare with."""
+        self._stamps.update(settled_stamps(list(paths)))
+        self._listings.update((path, listing_of(path)) for path in paths)
+
+    def changed_paths(self) -> set:
+        """Return the paths that have changed."""
+        paths = list(self._stamps)
+        moved = {path for path, stamp in zip(paths, stamps_of(paths)) if stamp != self._stamps[path]}
+        for path, stamp in settled_stamps([path for path in moved if self._listings[path]]).items():
+            if listing_of(path) == self._listings[path] and not has_newer_entry(path, self._stamps[path]):
+                self._stamps[path] = stamp
+                moved.remove(path)
+        return moved
+
+
+def is_recent(stamps: list) -> bool:
+    """Whether another change could leave one of `stamps` as it is."""
+    now = time.time()
+    return any(stamp and abs(now - stamp[0]) < CLOCK_TICK for stamp in stamps)
+
+
+def settled_stamps(paths: list) -> dict:
+    """Return stamps by path, as soon as any further change would show in them."""
+    stamps = stamps_of(paths)
+    if is_recent(stamps):
+        time.sleep(CLOCK_TICK)
+    return dict(zip(paths, stamps))
+
+
+def listing_of(path: str) -> tuple:
+    """Return a directory's identity, rights and a hash of its names, or () if `path` cannot be listed."""
+    try:
+        return os.stat(path)[:6], hash(frozenset(os.listdir(path)))
+    except (OSError, ValueError):
+        return ()
+
+
+def has_newer_entry(directory: str, stamp: tuple) -> bool:
+    """Whether something in `directory` was changed or replaced after the directory had `stamp`."""
+    try:
+        return not stamp or any(os.lstat(directory + "/" + name).st_ctime > stamp[0] for name in os.listdir(directory))
+    except OSError:
+        return True
+
+
+def own_shell(*, become: bool) -> str:
+    """Return the shell that has started this process. sshd takes the account's, even if a profile changes SHELL."""
+    import pwd  # noqa: PLC0415  # only a login with a shell needs it
+
+    try:
+        shell = "" if become else pwd.getpwuid(os.getuid()).pw_shell
+    except KeyError:
+        shell = ""
+    return shell or os.environ.get("SHELL") or "/bin/sh"
 
 
 def stamps_of(paths: list) -> list:

@@ -24,15 +24,13 @@ This file is loaded on every host of a run, so it imports very little. It must w
 
 import _signal  # `signal` wraps `_signal` in enums, which take longer to load than this whole file.
 import errno
-import gc
 import os
 import select
-import sys
 import time
 import zlib
 
 from pyplay.remote import terminal
-from pyplay.remote.child import become_module, make_streams, prepare_module
+from pyplay.remote.child import become_module, make_streams
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.module_utils.scratch import make_directory, remove_tree
 from pyplay.remote.shared_child import SharedChild, become_shared_child
@@ -67,32 +65,6 @@ def frame(kind, call, header=None, body=b""):
     head = b"" if header is None else json_text.write(header).encode()
     sizes = b"".join([size.to_bytes(4, "big") for size in (call, len(head), len(body))])
     return b"".join((bytes((kind,)), sizes, head, body))
-
-
-class Module:
-    """A module as the controller describes it. `shipping.build.BuiltModule` explains the fields of the description.
-
-    `table` lists the module's *parts*, the source files that it needs. Three attributes are set by `Runner.preload`:
-
-    - `preloaded`: whether `preload` has been called.
-    - `has_version_conflict`: whether the Runner has already imported a different version of one of the parts.
-    - `prepared`: for a built-in module, the module object with its top-level code already executed.
-    """
-
-    def __init__(self, description):
-        self.style = description["style"]
-        self.main = description["main"]
-        self.path = description["path"]
-        self.table = description["parts"]
-        self.imports = description["imports"]
-        self.needs_site = description["needs_site"]
-        self.finish = description["finish"]
-        self.builtin = description["ours"]
-        self.package = description["package"]
-        self.prepared = None
-        self.has_version_conflict = False
-        self.preloaded = False
-        self.description = description
 
 
 class Call:
@@ -240,7 +212,7 @@ class Runner:
         self.exit_requested = False
         self.watchdog = Watchdog()
         self.wake = os.pipe()
-        self.login = None
+        self.login = self.libraries = None
         self.streams = make_streams()
 
     # -- the loop -----------------------------------------------------------------------------------------------
@@ -465,40 +437,21 @@ class Runner:
             offset += size
         self.sources.runner_table.update(header.get("own", ()))
         if "describe" in header:
+            from pyplay.remote.preload import Module  # noqa: PLC0415  # it arrives with the first call
+
             self.modules[header["module"]] = Module(header["describe"])
         return body[offset:] if offset else body
 
     def preload(self, module):
-        """Import the module's dependencies once, before forking, so that its children need not import them.
+        """Import and compile what the module needs, before forking."""
+        from pyplay.remote.preload import preload  # noqa: PLC0415  # it arrives with the first call
 
-        An import that fails is left to the child, which reports the error. If the Runner has already imported another
-        version of one of the module's parts, nothing is preloaded.
-        """
-        module.preloaded = True
-        sources = self.sources
-        sources.table = table = module.table
-        module.has_version_conflict = any(
-            self.imported.get(name, entry[0]) != entry[0] for name, entry in table.items()
-        )
-        if not module.has_version_conflict:
-            for name in module.imports:
-                try:
-                    __import__(name)
-                except BaseException:  # the child will hit the same error and report it
-                    continue
-            for name, entry in table.items():
-                if name in sys.modules and name != "__main__":
-                    self.imported[name] = entry[0]
-        try:  # noqa: SIM105  # contextlib would be one more import on every host
-            sources.code(module.main, module.path)
-        except (SyntaxError, ValueError):
-            pass  # the child will hit the same error and report it
-        if module.builtin and not module.has_version_conflict and not module.needs_site:
-            module.prepared = prepare_module(module, sources)
-        preload_nss()
-        if hasattr(gc, "freeze"):
-            # Without this, garbage collection in a child would write to these pages, and the kernel would copy them.
-            gc.freeze()
+        preload(module, self.sources, self.imported)
+        if module.description["libraries"] and self.login:
+            from pyplay.remote.libraries import Libraries  # noqa: PLC0415  # it arrives with such a module
+
+            self.libraries = self.libraries or Libraries()
+            self.libraries.note_call(module.description["libraries"])
 
     # -- calls --------------------------------------------------------------------------------------------------
 
@@ -549,7 +502,9 @@ class Runner:
             from pyplay.remote.login import Login  # noqa: PLC0415  # it arrives with the first call
 
             self.login = Login(**self.options["login"])
-        return self.login.has_changed(call.header.get("changes", 0))
+        if self.libraries and self.modules[call.header["module"]].needs_site and self.libraries.have_changed():
+            return True
+        return self.login.has_changed(call.header.get("changes", 0), sees_shell="blind" not in call.header)
 
     def note_silence(self):
         """If the controller has been silent, it may be gone or suspended: doubt the calls that it has sent ahead."""
@@ -572,7 +527,7 @@ class Runner:
         if call.header.get("shared") and self.try_shared_child(call):
             return
         python = module.style in ("pyplay", "python")
-        if python and not module.preloaded:
+        if python and module.prepared is None:
             self.preload(module)
         shared = call.header.get("shared") and module.prepared is not None and self.shared_child is None
         if not python or call.header.get("fresh"):
@@ -754,16 +709,6 @@ def are_unchanged(files):
         if [file_stat.st_ctime_ns, file_stat.st_size, file_stat.st_ino] != stamp:
             return False
     return True
-
-
-def preload_nss():
-    """Look up a user and a group, so that the C library loads its NSS modules once here and not in every child."""
-    for name, look_up in (("pwd", "getpwuid"), ("grp", "getgrgid")):
-        if name in sys.modules:
-            try:
-                getattr(sys.modules[name], look_up)(0)
-            except (KeyError, OSError):
-                continue
 
 
 def enter_usable_directory():

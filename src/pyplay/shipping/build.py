@@ -44,6 +44,21 @@ PROCESS = PYPLAY_UTILS + ".process"
 
 Modules import it lazily, inside functions, so the builder has to add it to the preloaded imports explicitly.
 """
+KEPT_LIBRARIES = ("cryptography", "idna", "yaml")
+"""The libraries that `remote.libraries` can keep."""
+_INERT_IMPORTS = frozenset({
+    "__future__", "abc", "argparse", "ast", "atexit", "base64", "binascii", "bz2", "calendar", "codecs", "collections",
+    "configparser", "contextlib", "copy", "csv", "ctypes", "dataclasses", "datetime", "decimal", "difflib", "email",
+    "enum", "errno", "fcntl", "filecmp", "fnmatch", "functools", "getpass", "glob", "grp", "gzip", "hashlib", "hmac",
+    "http", "inspect", "io", "ipaddress", "itertools", "json", "locale", "logging", "lzma", "math", "operator", "os",
+    "pathlib", "platform", "pprint", "pwd", "random", "re", "select", "shlex", "shutil", "signal", "socket", "ssl",
+    "stat", "string", "struct", "subprocess", "sys", "syslog", "tarfile", "tempfile", "textwrap", "threading", "time",
+    "traceback", "types", "typing", "unicodedata", "urllib", "uuid", "warnings", "xml", "zipfile", "zlib",
+})  # fmt: skip
+"""What a Runner imports from the standard library on behalf of a part that each child executes itself.
+
+Others may print (`readline`), remember the process (`multiprocessing`) or be replaced by a package (`distutils`).
+"""
 
 
 @dataclass(frozen=True)
@@ -65,6 +80,8 @@ class BuiltModule:
         package: The package against which relative imports in `main` are resolved, or "".
         action_plugin: The name of the action plugin that does part of the module's work, or "".
         shebang_program: For a script, the interpreter in its `#!` line, such as `ruby`; otherwise "".
+        compiles: The parts that the Runner compiles before it forks, but does not import.
+        libraries: Those of `KEPT_LIBRARIES` that it imports when it is loaded.
     """
 
     name: str
@@ -80,6 +97,8 @@ class BuiltModule:
     package: str = ""
     action_plugin: str = ""
     shebang_program: str = ""
+    compiles: tuple[str, ...] = ()
+    libraries: tuple[str, ...] = ()
 
     @cached_property
     def unshared_options(self) -> tuple[str, ...] | None:
@@ -131,7 +150,7 @@ class BuiltModule:
 
     @cached_property
     def description(self) -> dict[str, Any]:
-        """The JSON data that describes the module to a Runner; `remote.runner.Module` reads it."""
+        """The JSON data that describes the module to a Runner; `remote.preload.Module` reads it."""
         table = {part.name: [part.digest, part.path, part.package] for part in self.parts}
         table["__main__"] = [self.main.digest, self.main.path, False]
         return {
@@ -140,6 +159,8 @@ class BuiltModule:
             "path": self.main.path,
             "parts": table,
             "imports": self.imports,
+            "compiles": self.compiles,
+            "libraries": self.libraries,
             "needs_site": self.needs_site,
             "finish": self.finish,
             "ours": self.builtin,
@@ -272,6 +293,8 @@ class ModuleBuilder:
             builtin=file.builtin and style == "pyplay",
             options=options,
             package=package,
+            compiles=tuple(closure.parts_to_compile()),
+            libraries=tuple(closure.libraries()) if needs_site else (),
         )
 
     def _library_for(self, utils: tuple[str, ...]) -> PartLibrary:
@@ -290,41 +313,60 @@ class _ImportClosure:
         self._library = library
         self.parts: dict[str, Part] = {}
         self.has_external_imports = False
-        self._eager: list[str] = []
-        self._imported_parts: dict[str, set[str]] = {}  # part → the parts that it imports at its top level
-        self._with_external_imports: set[str] = set()  # parts that import a third-party library at their top level
+        self._eager: dict[str, list[str]] = {"": []}  # part, or "" for the main file → its top-level imports
 
     def add(self, imports: Sequence[Import], importer: str = "") -> None:
         """Add the imports of one source file. `importer` is the name of that part, or "" for the module's main file."""
         for entry in imports:
             names = [name for name in self._candidate_names(entry.name, entry.member) if self.add_part(name)]
-            standard = entry.name.split(".")[0] in sys.stdlib_module_names
-            if not names and not standard:
+            if not names and not _is_standard(entry.name):
                 self.has_external_imports = True
-            if not entry.eager:
-                continue
-            if not importer:
-                wanted = names or ([entry.name] if standard else [])
-                self._eager += [name for name in wanted if name not in self._eager and name != "__future__"]
-            elif names:
-                self._imported_parts[importer].update(names)
-            elif not standard:
-                self._with_external_imports.add(importer)
+            if entry.eager:
+                self._eager[importer] += names or [entry.name]
 
     def preloadable_imports(self) -> list[str]:
-        """Return the module's top-level imports that the Runner may import before it forks.
+        """Return what the Runner may import before it forks, among all that loading the module imports."""
+        unshared = self._unshared_parts()
+        direct = {name for name in self._eager[""] if _is_standard(name)}
+        return [
+            name
+            for name in self._loaded(unshared)
+            if name in direct or name.split(".")[0] in _INERT_IMPORTS or (name in self.parts and name not in unshared)
+        ]
 
-        Parts that try to import a third-party library, even indirectly, are left out. The Runner has no site-packages
-        on its path. If it imported one of those parts, the part would conclude that the library is missing, and every
-        later call would inherit that wrong conclusion.
+    def parts_to_compile(self) -> list[str]:
+        """Return the parts that each child would otherwise compile, except for pyplay's own lazy imports."""
+        unshared = self._unshared_parts()
+        loaded = self._loaded(unshared)
+        return sorted(name for name in unshared if name in loaded or self.parts[name].prepared is None)
+
+    def libraries(self) -> list[str]:
+        """Return those of `KEPT_LIBRARIES` that loading the module imports."""
+        packages = {name.split(".")[0] for name in self._loaded(self._unshared_parts())}
+        return [name for name in KEPT_LIBRARIES if name in packages]
+
+    def _unshared_parts(self) -> set[str]:
+        """Return the parts that each child must execute itself.
+
+        Only pyplay's own parts and empty ones are known to read nothing at their top level. Even those are unshared
+        if they try to import a library: the Runner has no site-packages, so they would remember it as missing.
         """
-        excluded, growing = self._with_external_imports, True
-        while excluded and growing:
-            more = {
-                name for name, imported in self._imported_parts.items() if name not in excluded and imported & excluded
-            }
-            excluded, growing = excluded | more, bool(more)
-        return [name for name in self._eager if name not in excluded]
+        shared = {name for name, part in self.parts.items() if part.prepared is not None or not part.source}
+        while lost := {
+            name
+            for name in shared
+            if not all(other in shared or _is_standard(other) for other in self._eager.get(name, ()))
+        }:
+            shared -= lost
+        return self.parts.keys() - shared
+
+    def _loaded(self, unshared: set[str]) -> list[str]:
+        """Return the top-level imports of the main file, and of the `unshared` parts that those lead to."""
+        names = list(dict.fromkeys(self._eager[""]))
+        for name in names:  # it grows meanwhile
+            if name in unshared:
+                names.extend(other for other in dict.fromkeys(self._eager.get(name, ())) if other not in names)
+        return names
 
     def _candidate_names(self, name: str, member: str) -> list[str]:
         """Return the module that `from name import member` loads: `name.member` if that is a part, otherwise `name`."""
@@ -345,12 +387,16 @@ class _ImportClosure:
             return True
         self.parts[name] = part
         parent = name.rpartition(".")[0]
-        self._imported_parts[name] = {parent} if parent else set()
+        self._eager[name] = [parent] if parent else []
         if parent:
             self.add_part(parent)
         with suppress(SyntaxError, ValueError):  # it may target another Python version; let the host decide
             self.add(self._library.imports(part), name)
         return True
+
+
+def _is_standard(name: str) -> bool:
+    return name.partition(".")[0] in sys.stdlib_module_names
 
 
 def _file_name(file: ModuleFile) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.shipping.frames import FrameKind, encode_frame
-from pyplay.shipping.payload import JOB_PARTS, LOGIN_PARTS, later_parts
+from pyplay.shipping.payload import CALL_PARTS, JOB_PARTS, LIBRARY_PARTS, LOGIN_PARTS, later_parts
 from pyplay.source import inputs
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ class CallEncoder:
 
     def __init__(self, *, compiled: bool, watches_login: bool, attaches_all: bool = False) -> None:
         self._compiled, self._attaches_all = compiled, attaches_all
-        self._login_parts = LOGIN_PARTS if watches_login else ()
+        self._first_parts = CALL_PARTS + (LOGIN_PARTS if watches_login else ())
         self._sent: set[str] = set()
         self._sent_as_code: set[str] = set()
         self._blob_credit = 0
@@ -55,7 +55,8 @@ class CallEncoder:
                 body.append(part.code if as_code else part.packed)
                 new.append([part.digest, len(body[-1]), as_code])
             self._sent.update(new_parts, (module.digest,))
-        for part in later_parts(self._login_parts + (JOB_PARTS if "job" in options else ())):
+        own = self._first_parts + (LIBRARY_PARTS if module.libraries else ()) + (JOB_PARTS if "job" in options else ())
+        for part in later_parts(own):
             if part.name not in self._sent:
                 self._sent.add(part.name)
                 header.setdefault("own", {})[part.name] = [part.digest, part.path, False]

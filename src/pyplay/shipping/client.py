@@ -31,7 +31,7 @@ from pyplay.shipping.interpreter import (
     new_marker,
     parse_hello,
 )
-from pyplay.shipping.login import describe_login
+from pyplay.shipping.login import describe_login, is_blind_to_shell
 from pyplay.shipping.module_call import CallHeld, ModuleCall, RunnerStale
 from pyplay.shipping.payload import runner_payload
 from pyplay.shipping.session import LIMITS, RunnerSession, SessionLimits
@@ -52,7 +52,8 @@ START_TIMEOUT = 30.0
 # A call whose arguments are larger than this many bytes gets its own process, so that the memory is freed afterwards.
 MAX_SHARED_ARGS = 1 << 14
 MAX_RENEWALS = 8  # give up after this many Runners in a row report being stale
-STARTUP_VARIABLES = ("LD_", "PYTHON")  # prefixes of variables that take effect only in a new process
+# Prefixes of variables that take effect only in a new process.
+STARTUP_VARIABLES = ("LD_", "PYTHON", "OPENSSL_", "CRYPTOGRAPHY_")
 _SMALL_COPIES = -1
 """The pipeline in which the files of a tree wait for the shared child, which is faster than a fork for each."""
 
@@ -216,6 +217,8 @@ class RunnerClient:
             options["fresh"] = True
         if self._share and not environment and job is None and _may_share(module, args, len(encoded)):
             options["shared"] = True
+            if is_blind_to_shell(module.name, args):
+                options["blind"] = True
             if module.name == "copy" and isinstance(size := args.get("_size"), int) and size <= MAX_ATTACHED_BLOB:
                 options["pipeline"] = _SMALL_COPIES
         elif terminal and job is None:

@@ -1,4 +1,4 @@
-"""Tell a Runner which shell has read start-up files on the way to it, so that `remote.login` can watch them."""
+"""Tell a Runner which shell has read start-up files on the way to it, and which calls can see their work."""
 
 from __future__ import annotations
 
@@ -6,10 +6,23 @@ import re
 from typing import TYPE_CHECKING, TypedDict
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from pyplay.connection.base import BecomeOptions
 
 # `sudo -i`, `sudo -Hi`, `su -`, `su -l`, `bash --login`
 _LOGIN_FLAG = r"(?:^|\s)(?:-|--login|-[A-Za-z]{0,4}[il][A-Za-z]{0,4})(?!\S)"
+# For built-in modules, the options that involve no variable, umask, time zone or working directory.
+_BLIND_OPTIONS = {
+    "blockinfile": {"block", "state", "marker", "marker_begin", "marker_end", "insertafter", "insertbefore"},
+    "copy": {"content", "checksum", "force", "follow", "_name", "_size", "_source", "_diff_limit"},
+    "file": {"state", "force", "follow", "recurse"},
+    "lineinfile": {"line", "state", "regexp", "search_string", "backrefs", "insertafter", "insertbefore", "firstmatch"},
+    "replace": {"regexp", "replace", "after", "before"},
+    "slurp": set[str](),
+}
+_MAY_CREATE = ("copy", "file")  # without a `mode`, the umask decides
+_PLAIN_PATH = r"/[^$]*[^$/]"  # with a final slash, `copy` creates directories
 
 
 class LoginDescription(TypedDict):
@@ -28,3 +41,18 @@ def describe_login(become: BecomeOptions | None, shell: str, *, over_ssh: bool) 
         return LoginDescription(become=False, shell="" if over_ssh else None, profile=False)
     is_login = re.search(_LOGIN_FLAG, f"{become.exe or ''} {become.flags or ''}") is not None
     return LoginDescription(become=True, shell="" if is_login or become.method == "su" else None, profile=is_login)
+
+
+def is_blind_to_shell(module: str, args: Mapping[str, object]) -> bool:
+    """Whether a call of a built-in module does the same whatever the shell's start-up files have set."""
+    if module not in _BLIND_OPTIONS or (module in _MAY_CREATE and "mode" not in args):
+        return False
+    return all(name in _BLIND_OPTIONS[module] or _is_blind_option(name, value) for name, value in args.items())
+
+
+def _is_blind_option(name: str, value: object) -> bool:
+    if name in ("path", "dest", "src"):
+        return re.fullmatch(_PLAIN_PATH, str(value)) is not None
+    if name == "mode":
+        return str(value).isdigit()
+    return name in ("owner", "group") or name.startswith("_ansible_")

@@ -30,7 +30,9 @@ PARTS = (
     "shared_child.py",
     "runner.py",
 )
-LOGIN_PARTS = ("login.py",)  # sent with the first call, so that the payload fits one TCP window
+CALL_PARTS = ("preload.py",)  # sent with the first call, so that the payload fits one TCP window
+LOGIN_PARTS = ("login.py",)  # likewise, to a Runner that stays
+LIBRARY_PARTS = ("libraries.py",)  # sent with the first module that imports a library which the Runner can keep
 JOB_PARTS = ("module_utils/boot.py", "async_job.py")  # sent with the first async job
 ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
 _INDENT = re.compile(rb"^(?:    )+")
