@@ -3,9 +3,10 @@
 import json
 
 import pytest
+from recorded_runs import record
 from stopping_site import Site, gate, play
 
-from pyplay.history.origin import digest
+from pyplay.history.origin import digest, playbook_identity
 from pyplay.resume.pending_handlers import name_digest, name_key
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
@@ -104,3 +105,79 @@ def test_a_pending_handler_of_format_1_runs_and_is_cleared(site, state) -> None:
     site.pyplay.write({f"{state}/pending-handlers/{name}": json.dumps(stored)})
     site.pyplay(*PLAIN, "site.yml", "-i", "live")
     assert (site.log(), [*(state / "pending-handlers").iterdir()]) == ({"a": ["restart"]}, [])
+
+
+@pytest.mark.parametrize(
+    ("line", "first", "second", "expected"),
+    [
+        ("a", {"inventory": ["x", "live"]}, {"inventory": ["x", "test"]}, "different"),
+        ("a", {"inventory": ["x", "live"]}, {"inventory": ["live", "x"]}, "same"),
+        ("a", {}, {"inventory": ["x", "test"]}, "possibly"),
+        ("a ansible_host={{ip}}", {"extra_vars": ["ip=127.0.0.2"]}, {"extra_vars": ["ip=127.0.0.3"]}, "different"),
+        ("a ansible_host={{ip}} ip={{n}} n=1", {}, {"extra_vars": ["n=2"]}, "different"),
+        ("a ansible_host={{ip}} ip=127.0.0.2", {}, {"extra_vars": ["release=2"]}, "same"),
+        (AT_2, {}, {"extra_vars": ["ansible_host=127.0.0.3"]}, "different"),
+        ("a", {}, {"extra_vars": ["ansible_host=127.0.0.3"]}, "possibly"),
+        (AT_2, {}, {"connection": "local"}, "possibly"),
+        (AT_2, {}, {"connection": "ssh"}, "same"),
+        (AT_2, {}, {"inventory": ["a,"]}, "possibly"),
+    ],
+)
+def test_hosts_are_the_same_only_on_evidence(pyplay, monkeypatch, line, first, second, expected) -> None:
+    pyplay.write({"x": line, "live": "[all:vars]", "test": "[all:vars]"})
+    monkeypatch.chdir(pyplay.root)
+    requests = (RunRequest(**{"inventory": ["x"], **options}) for options in (first, second))
+    one, other = (open_quietly(request, Caller())[0].identities.of("a") for request in requests)
+    assert ("same" if one.is_same(other) else "possibly" if one.matches(other) else "different") == expected
+
+
+def test_a_pull_knows_the_inventories_of_its_checkout(site, monkeypatch) -> None:
+    monkeypatch.chdir(site.root)
+    pushed = open_quietly(RunRequest(inventory=["live"]), Caller())[0].identities.of("a")
+    requests = (RunRequest(inventory=[name], connection="local") for name in ("live", "test"))
+    live, test = (open_quietly(request, Caller(is_pull=True))[0].identities.of("a") for request in requests)
+    assert (live.is_same(pushed), test.matches(pushed)) == (True, False)
+
+
+def test_a_success_without_an_identity_mends_nothing(site, state) -> None:
+    fail_on_live(site)
+    record(state, "old", {"Task": {"a": "ok"}}, identities=[playbook_identity(str(site.root / "site.yml"))])
+    assert states(site) == ["failed", "pending"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", [PLAIN, APPLY], ids=["run", "apply"])
+def test_a_host_that_only_may_be_the_same_does_not_use_up_the_handler(site, command) -> None:
+    fail_on_live(site, command)
+    assert site.pyplay(*command, "site.yml", "-i", "live", "-e", "ansible_host=127.0.0.3").code == 0
+    site.log()
+    assert states(site) == ["failed", "pending"]
+    assert (site.pyplay(*command, "site.yml", "-i", "live").code, site.log()) == (0, {"a": ["restart"]})
+    assert states(site) == ["ok"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", [PLAIN, APPLY], ids=["run", "apply"])
+def test_a_handler_follows_its_host_to_a_new_address_once(site, command) -> None:
+    def move(number):
+        site.pyplay.write({"live": f"a ansible_connection=local ansible_host=127.0.0.{number}"})
+
+    move(2)
+    fail_on_live(site, command)
+    move(3)
+    assert "left the handler 'restart' pending" in site.pyplay("site.yml", "-i", "live").err
+    assert states(site) == ["pending"]
+    for number, log in (3, {"a": ["restart"]}), (4, {}):
+        move(number)
+        assert (site.pyplay(*command, "site.yml", "-i", "live").code, site.log(), states(site)) == (0, log, ["ok"])
+
+
+@pytest.mark.long
+def test_a_namesake_does_not_take_the_handler_of_a_renamed_inventory(site) -> None:
+    fail_on_live(site)
+    for name in "live", "live.conf":
+        (site.root / name).rename(site.root / f"new-{name}")
+    site.pyplay(*PLAIN, "site.yml", "-i", "test")
+    site.log()
+    for log in {"a": ["restart"]}, {}:
+        assert (site.pyplay(*PLAIN, "site.yml", "-i", "new-live").code, site.log()) == (0, log)

@@ -1,7 +1,8 @@
 """Whatever a team does, a host is `ok` if and only if the newest attempt on it has completed.
 
-Two users have a clone each, with two inventories that both list the hosts `a` and `b`. They share a state directory,
-or in every eighth example a PostgreSQL that is sometimes down. Only the command line is used.
+Two users have a clone each, with two inventories that both list the hosts `a` and `b`, or take them from one file.
+They share a state directory, or in every eighth example a PostgreSQL that is sometimes down.
+Only the command line is used.
 """
 
 import json
@@ -66,6 +67,8 @@ class Team:
             "site0.yml": PLAYBOOK.replace("MOVES", "[]"),
         }
         inventory = {"hosts": "a\nb"} | random.choice(ADDRESSES)
+        self.common = random.choice([(), ("-i", "hosts")])
+        files["hosts"] = "a\nb"
         for number, stage in enumerate(STAGES, 2):
             files |= {f"{stage}/{name}": text.replace("N", str(number)) for name, text in inventory.items()}
         self.write(files)
@@ -88,7 +91,7 @@ class Team:
 
     def start(self, command, stage, hosts, ending="ok", victim=""):
         variables = {"top": str(self.top), "stage": stage, "step": len(self.story), "ending": ending, "victim": victim}
-        words = [*command, self.names[-1], "-i", stage, "-l", ",".join(["localhost", *hosts])]
+        words = [*command, self.names[-1], *self.common, "-i", stage, "-l", ",".join(["localhost", *hosts])]
         words += ["--workspace", stage] if {"apply", "plan", "destroy"} & {*command} else []
         done = self.call(self.user, *words, "-e", json.dumps(variables))
         self.story.append(f"{self.user}: {' '.join(words)}: {ending} at {victim}, exit code {done.code}")
@@ -111,6 +114,16 @@ class Team:
         assert done.code == 0, done
         self.is_ok[stage] |= dict.fromkeys(hosts, True)
 
+    def succeed_elsewhere(self, stage, hosts):
+        """The command line sends the run to other machines, so it says nothing about these."""
+        done = self.start(("-e", "ansible_host=127.0.0.99"), stage, hosts)
+        assert done.code == 0, done
+
+    def fail_and_succeed_elsewhere(self, stage, hosts):
+        self.start((), stage, hosts, "failed", hosts[0])
+        self.is_ok[stage] |= dict.fromkeys(hosts, False)
+        self.succeed_elsewhere(stage, hosts)
+
     def preview(self, stage, hosts):
         self.start(self.random.choice([("--check",), ("plan",)]), stage, hosts, "unreachable", hosts[-1])
 
@@ -119,7 +132,9 @@ class Team:
         if self.random.random() < 0.5:
             done = self.start(("destroy", "--auto-approve"), stage, hosts)
         else:
-            done = self.call(self.user, "undo", "last", "-i", stage, "--workspace", stage, "--auto-approve")
+            done = self.call(
+                self.user, "undo", "last", *self.common, "-i", stage, "--workspace", stage, "--auto-approve"
+            )
             self.story.append("undo")
         assert done.code == 0, done
         self.is_ok[stage] |= dict.fromkeys(hosts, False)
@@ -158,7 +173,7 @@ class Team:
         """The last user asks first, and so sends what an outage or `kill -9` has kept back."""
         users = sorted(USERS, key=lambda user: user != self.user)
         for user, stage in zip(users, self.random.sample(STAGES, 2), strict=True):
-            done = self.call(user, "status", "-i", stage, "--json")
+            done = self.call(user, "status", *self.common, "-i", stage, "-l", "a,b", "--json")
             assert done.code == 0, done
             shown = [(row["host"], self.shows_completed(stage, row)) for row in json.loads(done.out)["rows"]]
             assert shown == [*self.is_ok[stage].items()], "\n".join([*self.story, f"{user} asks about {stage}"])
@@ -170,6 +185,7 @@ def test_ok_means_that_the_newest_attempt_has_completed(pyplay, seed):
     with postgres.server() if seed % 8 == 0 else nullcontext("") as url:
         team = Team(pyplay, random, url)
         actions = [*[team.attempt] * 6, *[team.succeed] * 2, team.preview, team.revert, team.refuse, team.rename]
+        actions += [team.succeed_elsewhere, team.fail_and_succeed_elsewhere]
         actions += [team.attempt_in_an_outage, team.attempt_in_a_job] * 3 if url else []
         for stage in STAGES:
             team.succeed(stage, HOSTS)

@@ -96,7 +96,9 @@ def test_a_role_that_may_only_insert_catches_up(tmp_path, settings, url, sql) ->
     seen(tmp_path / "ann", settings)
     sql("CREATE ROLE job LOGIN; GRANT INSERT ON pyplay_history TO job")
     record(tmp_path / "job", "late", OK, destination=destination_of(settings))
-    assert not synchronize(str(tmp_path / "job"), settings.changed(ledger_url=url.replace("test@", "job@")), print)
+    as_job, warnings = settings.changed(ledger_url=url.replace("test@", "job@")), []
+    assert not synchronize(str(tmp_path / "job"), as_job, warnings.append)
+    assert "SELECT only to see those of others" in warnings[0].help
     assert seen(tmp_path / "ann", settings) == ["late"]
 
 

@@ -21,6 +21,10 @@ from pyplay.cli.edge import run_command
 from pyplay.history.origin import playbook_identity
 from pyplay.history.queries import later_changes
 from pyplay.history.schema import MIGRATIONS
+from pyplay.run.opening import open_quietly
+from pyplay.run.remembering import remember_findings
+from pyplay.run.request import Caller, RunRequest
+from pyplay.run.status_notes import of_drift
 
 DAY = 86400
 TAGS, CHECK = {"is_whole": False}, {"check_mode": True}
@@ -274,10 +278,12 @@ def test_a_row_names_the_task_and_the_first_line_without_secrets(pyplay, status)
 @pytest.mark.parametrize(
     ("plays", "words", "expected"),
     [
-        pytest.param([play(hosts="a")], ("-l", "a,b"), "ok retired ok", id="b has left"),
+        pytest.param([play(hosts="a")], ("-l", "a,b"), "ok retired retired", id="b has left"),
         pytest.param([play(hosts="{{ target }}")], ("-e", "target=a"), "ok ok ok", id="a variable selects"),
         pytest.param([play({"meta": "end_play"}, serial=1)], (), "ok ok ok", id="passed by"),
-        pytest.param([play({"fail": {}}, hosts="localhost"), play(hosts="a")], (), "error ok ok", id="not reached"),
+        pytest.param(
+            [play({"fail": {}}, hosts="localhost"), play(hosts="a")], (), "error ok ok failed", id="not reached"
+        ),
         pytest.param([play({"fail": {}}, hosts="a"), play(hosts="added")], (), "failed error error", id="not known"),
     ],
 )
@@ -364,3 +370,104 @@ def test_noting_the_intended_hosts_does_not_choose_others(pyplay, number):
     if "pipe" in number:
         pyplay.write({"asked": ""})
         assert "changed: [h1]" in pyplay("-i", "hosts", "site.yml").out
+
+
+def test_a_host_that_leaves_keeps_its_failure_and_one_that_returns_its_row(pyplay, state, rows, status) -> None:
+    Site(pyplay).write(play({"debug": {}}, hosts="web"))
+    record(state, "0", {"Task": {"a": "ok", "b": "failed", "c": "ok"}}, 1000, **site_head(pyplay))
+    pyplay.write({"hosts": "b\nc\n[web]\na"})
+    pyplay(*RUN)
+    assert states(rows("-i", "hosts", "--stale", "1d")) == {"a": "ok", "b": "failed", "c": "retired"}
+    assert status("-i", "hosts").out.count("in no play of a later run (") == 2
+    pyplay.write({"hosts": "[web]\na\nc"})
+    assert states(rows("-i", "hosts", "--stale", "1d")) == {"a": "ok", "c": "stale"}
+
+
+@pytest.mark.long
+def test_a_playbook_is_expected_on_the_hosts_of_its_plays_alone(pyplay, rows, status) -> None:
+    site = Site(pyplay)
+    for name in "site.yml", "once.yml", "proposed.yml":
+        site.write(play({"debug": {}}, hosts="web"), name=name)
+    pyplay.write({"hosts": "printer\n[web]\na ansible_connection=local"})
+    pyplay(*RUN)
+    pyplay("plan", "-i", "hosts", "proposed.yml")
+    assert states(rows(*RUN)) == {"a": "ok"}
+    assert "Retired printer." in pyplay("status", "-i", "hosts", "-l", "printer", "--retire").out
+    assert status("-i", "hosts", "--exit-code").code == 0
+    pyplay.write({"hosts": "[web]\na\nnew"})
+    pyplay("-i", "hosts", "once.yml", "-l", "new")
+    shown = [(row["host"], row["playbook"], *row["states"]) for row in rows()]
+    assert shown == [("a", "site.yml", "ok"), ("new", "once.yml", "ok"), ("new", "site.yml", "never")]
+    pyplay("status", *RUN, "--retire")
+    pyplay.write({"hosts": "[web]\nnewer"})
+    assert [row["playbook"] for row in rows()] == [None]
+
+
+@pytest.mark.parametrize(
+    ("words", "head", "reason"),
+    [
+        (("-i", "gone"), {}, "an inventory source"),
+        (("--workspace", "prdo"), {}, "no run has used the workspace prdo"),
+        ((), {"destination": "team"}, "these runs belong to a shared history"),
+    ],
+)
+def test_no_all_clear_if_hosts_or_runs_may_be_missing(state, pyplay, words, head, reason) -> None:
+    record(state, "0", {"Task": {"a": "ok"}}, 1000, **head)
+    done = pyplay("status", "-i", "a,", "--json", *words)
+    assert (done.code, json.loads(done.out)["complete"], f"incomplete: {reason}" in done.err) == (1, False, True)
+    record(state, "1", {"Task": {"a": "ok"}})
+    assert pyplay("status", "-i", "a,").code == 0
+
+
+@pytest.mark.usefixtures("has_run")
+def test_a_mistyped_playbook_gets_a_hint(pyplay) -> None:
+    assert "site.yml" in pyplay("status", "-i", "hosts", "stie.yml").err
+
+
+def test_an_incomplete_row_tells_its_failure_as_past(state, status) -> None:
+    record(state, "0", {"Task": {"a": "failed"}}, 1000)
+    record(state, "1", {"Task": {"a": "ok"}}, **TAGS)
+    assert "no whole run since the failure at 'Task'" in status("-i", "a,").out
+
+
+@pytest.mark.usefixtures("has_run")
+@pytest.mark.parametrize("form", ["table", "json", "html", "names", "prometheus"])
+def test_files_with_failure_text_are_private_and_no_file_is_widened(pyplay, status, form) -> None:
+    usual, new, old = (pyplay.root / name for name in ("usual", "new", "old"))
+    usual.touch()
+    old.touch(0o600)
+    for path in new, old:
+        status("-i", "hosts", "--format", form, "-o", str(path))
+    assert old.stat().st_mode & 0o777 == 0o600
+    assert new.stat().st_mode == (usual if form in ("names", "prometheus") else old).stat().st_mode
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("has_run")
+def test_a_playbook_shows_with_its_stacks(pyplay, rows) -> None:
+    Site(pyplay).write(play({"command": "false"}, hosts="a"))
+    pyplay("apply", "--auto-approve", *RUN, "--stack", "blue")
+    assert {row["playbook"]: row["states"] for row in rows(*RUN, "-l", "a")} == {"blue": ["failed"], "site.yml": ["ok"]}
+
+
+@pytest.mark.long
+def test_an_undo_ends_neither_a_failure_nor_the_need_to_run(pyplay, rows) -> None:
+    site, configure = Site(pyplay), {"copy": {"dest": "{{ playbook_dir }}/conf", "content": ""}}
+    site.write(play(configure, hosts="a"))
+    pyplay("apply", "--auto-approve", *RUN)
+    site.stop(play(configure, gate(), hosts="a"))
+    assert pyplay("undo", "last", "-i", "hosts", "--auto-approve").code == 0
+    assert states(rows(*RUN, "--stale", "2999-01-01")) == {"a": "failed stale reverted"}
+
+
+@pytest.mark.long
+def test_a_host_that_drift_cannot_reach_is_unreachable_until_it_can(pyplay, rows) -> None:
+    Site(pyplay).write(play({"copy": {"dest": "{{ playbook_dir }}/conf", "content": ""}}, hosts="a"))
+    pyplay("apply", "--auto-approve", *RUN)
+    project, console = open_quietly(RunRequest(inventory=["hosts"]), Caller())
+    report = {"status": "unreachable", "stacks": ["site.yml"], "drifted": []}
+    document = {"hosts": {"a": report}, "accepted": False, "complete": False}
+    remember_findings(project, console, "drift", of_drift(project, document, ["a"], {}))
+    assert states(rows(*RUN)) == {"a": "unreachable"}
+    pyplay("drift", "-i", "hosts")
+    assert states(rows(*RUN)) == {"a": "ok"}

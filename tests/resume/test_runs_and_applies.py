@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from stopping_site import RUN, gate, play
+from stopping_site import RUN, gate, play, say
 
 pytestmark = pytest.mark.long
 PLAIN, APPLY = (*RUN, "--run-pending-handlers"), ("apply", "--auto-approve", *RUN)
@@ -55,3 +55,54 @@ def test_a_handler_sees_the_change_of_a_task_that_resume_repeats(site):
     site.stop(play(CONFIGURE | {"name": "Configure", "register": "conf"}, gate(), hosts="a") | {"handlers": [handler]})
     done = site.pyplay("resume", "--from", "Configure")
     assert (done.code, (site.root / "ran").exists()) == (0, True), done
+
+
+def status(site):
+    return site.pyplay("status", *RUN, "-l", "a").out
+
+
+def test_a_run_tells_the_status_of_the_handlers_of_a_lost_job(site):
+    site.write(play(CONFIGURE, {"command": "false"}, hosts="a"))
+    assert site.pyplay(*APPLY, XDG_STATE_HOME=str(site.root / "job")).code == 2
+    site.write(play(CONFIGURE, hosts="a"))
+    assert (site.pyplay(*RUN).code, "pending: restart" in status(site)) == (0, True)
+    assert (site.pyplay(*APPLY).code, "pending" in status(site)) == (0, False)
+
+
+@pytest.mark.parametrize(("name", "log"), [("restart", {"a": ["restart"]}), ("renamed", {})])
+def test_anybody_can_end_a_pending_handler_that_the_status_shows(site, name, log):
+    site.stop(play(CONFIGURE, gate(), hosts="a"), CI_JOB_URL="https://ci.example/7", GITLAB_USER_LOGIN="ada")
+    for path in site.files("pending-handlers"):  # a colleague shares only the history
+        path.unlink()
+    site.write(play(CONFIGURE | {"notify": name}, hosts="a", handlers=[say(name)]))
+    assert "Still pending there" in site.pyplay("status", *RUN, "--retire").out
+    site.pyplay(*RUN)
+    assert "pending: restart (reported by ada)" in status(site)
+    done = site.pyplay(*PLAIN)
+    assert (site.log(), "is now forgotten" in done.err, "pending" in status(site)) == (log, not log, False)
+
+
+def with_handler(text, *tasks):
+    return play(*tasks, name=text, hosts="a", handlers=[say(text) | {"name": "restart"}])
+
+
+def test_a_handler_of_another_play_does_not_stand_in_for_a_pending_one(site):
+    site.stop(with_handler("first", CONFIGURE, gate()), with_handler("second", say("x", notify="restart")))
+    site.pyplay(*RUN)
+    assert (site.log(), "pending: restart" in status(site)) == ({"a": ["x", "second"]}, True)
+    site.pyplay(*PLAIN)
+    assert (site.log(), "pending" in status(site)) == ({"a": ["first", "x", "second"]}, False)
+
+
+@pytest.mark.parametrize("command", [PLAIN, APPLY], ids=["run", "apply"])
+@pytest.mark.parametrize(("before", "after"), [("a", "a"), ("a", ""), ("", "b")])
+def test_a_pending_handler_runs_in_its_own_play(site, command, before, after):
+    def write(hosts):
+        site.write(*(with_handler("other") | {"hosts": host} for host in hosts), with_handler("own", CONFIGURE, gate()))
+
+    write(before)
+    (site.root / "broken-a").touch()
+    assert site.pyplay(*command).code == 2
+    site.mend()
+    write(after)
+    assert (site.pyplay(*command).code, site.log(), "pending" in status(site)) == (0, {"a": ["own"]}, False)

@@ -6,6 +6,7 @@ follow from the host's results, and from the stage that its attempt has reached 
 - `START`: a run that has not reported its end is meant for the host;
 - `RUN`: the result of a real run, and the number of tasks that changed something;
 - `SUCCESS`, `FAILURE`: the same, if the host has completed the whole playbook, or now needs to;
+- `UNDO`: an undo has reverted one apply, which mends no failure;
 - `ERROR`: the run has ended before it reached the host;
 - `CHECK`: the number of tasks that would change something, according to a plan or check mode.
 
@@ -13,11 +14,18 @@ The log states the others as they are, in its `notes`:
 
 - `ERROR` with the result `error`: the run might have been meant for the host, or without one, for its inventory;
 - `DRIFT`: the number of resources that have drifted;
+- `PROBE`: 1 if a check for drift could not reach the host;
 - `HANDLER` and a handler's key: its name as the result, and a count of 1 while it is pending;
 - `UPDATE`: 1 while a `pull` cannot update its checkout;
 - `IDLE`: a `pull` has found nothing new;
-- `RETIRED`: all earlier findings are void;
+- `RETIRED`: the row is hidden until the next run, and all earlier results are void;
 - `MOVED`: the host, or else the playbook, has the new name in the result.
+
+These are about a playbook, and have no host:
+
+- `SELECTS`, `EXPECTS`: the host patterns of its plays (see `selections`);
+- `STACK`: it has run with the `--stack` in the result;
+- `SHARED`: 1 if its run belongs to a shared history.
 
 A finding without a playbook counts for all playbooks of its project, or without that, of all projects.
 """
@@ -38,7 +46,8 @@ if TYPE_CHECKING:
 
 START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure", "error", "check"
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"
-NOT_REACHED = "not reached"
+UNDO, PROBE, SELECTS, EXPECTS, STACK, SHARED = "undo", "probe", "selects", "expects", "stack", "shared"
+NOT_REACHED, UNREAD = "not reached", "unread source"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _STAGES = (BEGUN, INTENDED, UNTOLD, REVERTED, FINISHED, WITHDRAWN)
 """If the machine of a `pull` takes part under two names, the first of these counts."""
@@ -97,7 +106,9 @@ class _Log:
                 continue
             result = failures.get(host) or self._results.get(stage, "interrupted")
             yield host, RUN, result, changed[host]
-            if result != "partial":
+            if result == "reverted" and self._tables["run"][0][1] == "undo":
+                yield host, UNDO, result, changed[host]
+            elif result != "partial":
                 yield host, SUCCESS if result == "ok" else FAILURE, result, changed[host]
 
     def _stages(self, path: str) -> dict[str, str]:

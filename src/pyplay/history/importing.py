@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.history.findings import RETIRED, findings_of
+from pyplay.history.findings import RUN, SHARED, Finding, findings_of
 from pyplay.history.schema import COUNTS, UPDATE_LATEST, WIDTHS
 from pyplay.history.trimming import drop, drop_running
 
@@ -32,7 +32,7 @@ def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool
     for table, width in WIDTHS.items():
         statement = f"INSERT OR IGNORE INTO {table} VALUES ({run}{', ?' * (width - 1)})"
         database.executemany(statement, rows.get(table, ()))
-    _add_findings(database, run, tables, end[1])
+    _add_findings(database, run, tables, end[1], is_shared="share" in tables or not is_own)
     if is_running:
         return
     for (destination,) in tables.get("share", ()):
@@ -51,8 +51,12 @@ def add_missing_findings(database: sqlite3.Connection) -> None:
         _add_findings(database, run, tables | {"run": [columns[:9]]}, columns[10])
 
 
-def _add_findings(database: sqlite3.Connection, run: int, tables: Tables, outcome: str) -> None:
+def _add_findings(
+    database: sqlite3.Connection, run: int, tables: Tables, outcome: str, *, is_shared: bool = False
+) -> None:
     findings = [*findings_of(tables, outcome)]
+    playbooks = {(finding.project, finding.playbook) for finding in findings if finding.aspect == RUN}
+    findings += [Finding(*playbook, "", "", SHARED, "", is_shared) for playbook in playbooks]
     numbers: dict[tuple[str, str], int] = {}
     for names in {finding[:2] for finding in findings}:
         database.execute("INSERT OR IGNORE INTO playbooks VALUES (NULL, ?, ?)", names)
@@ -61,8 +65,6 @@ def _add_findings(database: sqlite3.Connection, run: int, tables: Tables, outcom
     rows = ((run, numbers[finding[:2]], *finding[2:]) for finding in findings)
     database.executemany("INSERT OR REPLACE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?)", rows)
     database.execute(UPDATE_LATEST.format(condition="run = ?"), (run,))
-    # Each run repeats these for all hosts outside its plays, and only the newest matter.
-    database.execute("DELETE FROM findings WHERE run = ? AND aspect = ? AND result = 'left'", (run, RETIRED))
 
 
 def _add_end(tables: Tables, *, is_running: bool) -> None:

@@ -58,7 +58,10 @@ def _explaining() -> Generator[None]:
     except psycopg.Error as error:
         hint = "check the setting `history_url`, and that the server is running"
         if isinstance(error, errors.InsufficientPrivilege):
-            hint = "let the database's owner run `pyplay runs` once, and grant this role its rights on pyplay_history"
+            hint = (
+                "a role needs INSERT on pyplay_history to share its runs, and SELECT only to see those of others; "
+                "the database's owner creates that table by running `pyplay runs` once"
+            )
         reason = str(error).partition("\n")[0]
         raise AuthorError.of("shared-history", f"cannot use the shared history: {reason}", help=hint) from error
 

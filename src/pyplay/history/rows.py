@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.history.findings import CHECK, DRIFT, ERROR, HANDLER, MOVED, NOT_REACHED, RETIRED, RUN, START
-from pyplay.history.identity import HostIdentity
+from pyplay.history.namesakes import identity_of, merged
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Mapping
+    from collections.abc import Collection, Mapping
 
-    Aspects = dict[str, sqlite3.Row]  # the newest finding of each aspect
+    from pyplay.history.identity import HostIdentity
+    from pyplay.history.namesakes import Aspects
 
 Playbook = tuple[str, str]
 """A project, and the path of a playbook in it."""
@@ -23,20 +23,22 @@ MOVE_SEPARATOR = " // "
 
 
 class Rows:
-    """The findings in `database` that are about `hosts`."""
+    """The findings in `database` that may be about `hosts`. For `unlisted` ones, they must certainly be."""
 
-    def __init__(self, database: sqlite3.Connection, hosts: Mapping[str, HostIdentity]) -> None:
-        self._hosts, self._parse = hosts, cache(HostIdentity.parse)
+    def __init__(
+        self, database: sqlite3.Connection, hosts: Mapping[str, HostIdentity], unlisted: Collection[str] = ()
+    ) -> None:
+        self._hosts, self._unlisted = hosts, unlisted
         self._playbooks: dict[int, Playbook] = {row[0]: row[1:] for row in database.execute("SELECT * FROM playbooks")}
         self._moves = database.execute(
             "SELECT * FROM latest WHERE aspect = ? ORDER BY began, number", (MOVED,)
         ).fetchall()
-        self._latest: defaultdict[str, defaultdict[Playbook, Aspects]] = defaultdict(lambda: defaultdict(dict))
+        self._latest: defaultdict[str, dict[Playbook, list[sqlite3.Row]]] = defaultdict(dict)
         query = "SELECT latest.*, ended FROM latest LEFT JOIN runs USING (id) ORDER BY latest.began, id"
         for finding in database.execute(query):
             host, playbook = self.place_of(finding)
-            if self.is_about(finding, host):
-                self._latest[host][playbook][finding["aspect"]] = finding
+            if not host or self.is_about(finding, host):
+                self._latest[host].setdefault(playbook, []).append(finding)
 
     def place_of(self, finding: sqlite3.Row) -> tuple[str, Playbook]:
         """Return the host and playbook of `finding`, under their present names."""
@@ -45,9 +47,7 @@ class Rows:
             if move["began"] <= finding["began"]:
                 continue
             if move["host"]:
-                is_moved = move["host"] == host and self._parse(move["address"]).matches(
-                    self._parse(finding["address"])
-                )
+                is_moved = move["host"] == host and identity_of(move).matches(identity_of(finding))
                 host = move["result"] if is_moved else host
             elif self._playbooks[move["playbook"]] == playbook:
                 project, _, path = move["result"].partition(MOVE_SEPARATOR)
@@ -56,25 +56,41 @@ class Rows:
 
     def is_about(self, finding: sqlite3.Row, host: str) -> bool:
         """Whether `finding` is about our `host`, and not about a namesake."""
-        return host in self._hosts and self._hosts[host].matches(self._parse(finding["address"]))
+        if (ours := self._hosts.get(host)) is None:
+            return False
+        return ours.is_same(identity_of(finding)) if host in self._unlisted else ours.matches(identity_of(finding))
 
-    def of(self, host: str) -> dict[Playbook, Aspects]:
-        """Return the rows of `host`. One that is retired is empty."""
+    def about_playbooks(self, aspect: str) -> list[tuple[Playbook, sqlite3.Row]]:
+        """Return the findings of `aspect` that have no host. Those of one playbook are in the order of time."""
+        return [(name, row) for name, rows in self._latest[""].items() for row in rows if row["aspect"] == aspect]
+
+    def of(self, host: str, expected: Collection[Playbook] = ()) -> dict[Playbook, Aspects]:
+        """Return the rows of `host`, also for the `expected` playbooks. One that is retired has only that aspect."""
         rows: dict[Playbook, Aspects] = {}
-        for (project, path), own in sorted(self._latest[host].items()):
-            if path and any(map(_makes_a_row, own.values())):
-                since = own[RETIRED]["began"] if RETIRED in own else 0
-                valid = [finding for finding in own.values() if finding["began"] >= since]
-                rows[project, path] = self._with_common(host, project, valid) if any(map(_makes_a_row, valid)) else {}
+        for playbook in sorted(name for name in {*self._latest[host], *expected} if name[1]):
+            own = self._latest[host].get(playbook, [])
+            retired = next((row for row in reversed(own) if row["aspect"] == RETIRED), None)
+            since = retired["began"] if retired else 0
+            if any(_makes_a_row(row) for row in own if row["began"] >= since) or (playbook in expected and not retired):
+                valid = [row for row in own if row["began"] >= since or row["aspect"].startswith(HANDLER)]
+                rows[playbook] = self._with_common(host, playbook[0], valid)
+            elif retired:
+                rows[playbook] = {RETIRED: retired}
         return rows
+
+    def planned(self, host: str) -> list[Playbook]:
+        """Return the playbooks that have been planned or checked for `host`."""
+        return [name for name, rows in self._latest[host].items() if any(row["aspect"] == CHECK for row in rows)]
 
     def without_playbook(self, host: str) -> Aspects:
         """Return what is known of a `host` that has no row."""
-        return self._with_common(host, "", [])
+        common = self._latest[host].get(("", ""))
+        return {RETIRED: common[-1]} if common and common[-1]["aspect"] == RETIRED else self._with_common(host, "", [])
 
     def _with_common(self, host: str, project: str, own: list[sqlite3.Row]) -> Aspects:
-        common = (finding for key in (("", ""), (project, "")) for finding in self._latest[host][key].values())
-        return {finding["aspect"]: finding for finding in sorted((*common, *own), key=lambda row: row["began"])}
+        common = (row for key in {("", ""), (project, "")} for row in self._latest[host].get(key, ()))
+        findings = (row for row in (*common, *own) if row["aspect"] != RETIRED)
+        return merged(self._hosts[host], sorted(findings, key=lambda row: row["began"]))
 
 
 def _makes_a_row(finding: sqlite3.Row) -> bool:
@@ -82,4 +98,4 @@ def _makes_a_row(finding: sqlite3.Row) -> bool:
     aspect = finding["aspect"]
     if aspect == DRIFT or aspect.startswith(HANDLER):
         return bool(finding["number"])
-    return aspect in (START, RUN, CHECK) or (aspect == ERROR and finding["result"] == NOT_REACHED)
+    return aspect in (START, RUN) or (aspect == ERROR and finding["result"] == NOT_REACHED)

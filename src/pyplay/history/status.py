@@ -3,53 +3,41 @@
 from __future__ import annotations
 
 import os
-from datetime import UTC, datetime
 from fnmatch import fnmatchcase
-from functools import cache, lru_cache, partial
-from typing import TYPE_CHECKING, Any
+from functools import cache, partial
+from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.history.causes import Causes
 from pyplay.history.findings import (
-    CHECK,
-    DRIFT,
     ERROR,
-    FAILURE,
-    HANDLER,
-    IDLE,
-    NOT_REACHED,
+    EXPECTS,
     RUN,
+    SELECTS,
+    SHARED,
+    STACK,
     START,
-    SUCCESS,
-    UPDATE,
 )
+from pyplay.history.identity import source_identity
+from pyplay.history.namesakes import identity_of
 from pyplay.history.origin import playbook_identity
+from pyplay.history.row_states import PROBLEMS, STATES, Document, last_results_of, row_document, run_document
 from pyplay.history.rows import Rows
 from pyplay.report.shown import one_line
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
     from pyplay.history.identity import HostIdentity
-    from pyplay.history.rows import Aspects, Playbook
+    from pyplay.history.namesakes import Aspects
+    from pyplay.history.rows import Playbook
+    from pyplay.history.selections import Selection
 
-Document = dict[str, Any]
+    Select = Callable[[Rows, str], Mapping[Playbook, Selection]]
 
 FORMAT_VERSION = 1
-PROBLEMS = (
-    "failed",
-    "error",
-    "unreachable",
-    "interrupted",
-    "unfinished",
-    "incomplete",
-    "never",
-    "stale",
-    "pending",
-    "drift",
-)
-STATES = (*PROBLEMS, "planned", "reverted", "retired", "ok")
 RECENT_RUNS = 20
 
 
@@ -70,32 +58,84 @@ class StatusFilter:
     with_recent: bool = False
 
 
-def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, HostIdentity], wanted: StatusFilter) -> Document:
-    """Return the status of `hosts`."""
-    findings = Rows(database, {one_line(host): identity for host, identity in hosts.items()})
-    is_chosen = cache(partial(_is_chosen, wanted.playbooks))
-    last_results, causes = cache(partial(_last_results, database)), Causes(database)
+class _RowChoice:
+    """Decides which rows a host has. `select` returns the playbooks' selections of an aspect."""
+
+    def __init__(self, database: sqlite3.Connection, findings: Rows, wanted: StatusFilter, select: Select) -> None:
+        self._findings, self._stale_before = findings, wanted.stale_before
+        self._last_results, self._causes = cache(partial(last_results_of, database)), Causes(database)
+        self._is_named = cache(partial(_is_chosen, wanted.playbooks))
+        self._stacks = {("", row["result"]) for name, row in findings.about_playbooks(STACK) if self._is_named(name)}
+        self._selected = {name: each for name, each in select(findings, SELECTS).items() if self.is_chosen(name)}
+        self._expected = self._selected if wanted.playbooks else select(findings, EXPECTS)
+        self._are_all_hosts_known = bool(wanted.playbooks) and all(
+            any(_is_chosen([pattern], name) for name in self._selected) for pattern in wanted.playbooks
+        )
+
+    def is_chosen(self, playbook: Playbook) -> bool:
+        return self._is_named(playbook) or playbook in self._stacks
+
+    def aspects_of(self, host: str) -> dict[Playbook, Aspects]:
+        """Return the findings of each row. A playbook that was only planned gets one if the host has no other."""
+        selecting = (name for name, selection in self._selected.items() if host in selection.hosts)
+        expected = [name for name in selecting if name in self._expected and host in self._expected[name].hosts]
+        rows = self._chosen(host, expected) or self._chosen(host, self._findings.planned(host))
+        return rows if rows or self._are_all_hosts_known else {("", ""): self._findings.without_playbook(host)}
+
+    def _chosen(self, host: str, expected: Collection[Playbook]) -> dict[Playbook, Aspects]:
+        return {name: aspects for name, aspects in self._findings.of(host, expected).items() if self.is_chosen(name)}
+
+    def rows_of(self, host: str, latest: Mapping[Playbook, Aspects], *, is_listed: bool) -> dict[Playbook, Document]:
+        """Return the rows to show. Retired ones show only if the host has no others."""
+        if not is_listed:
+            rows = {name: self._document(aspects, None) for name, aspects in latest.items() if RUN in aspects}
+            return {name: row for name, row in rows.items() if row["states"][0] in PROBLEMS}
+        rows = {name: self._row(host, aspects, self._selected.get(name)) for name, aspects in latest.items()}
+        return {name: row for name, row in rows.items() if row["states"] != ["retired"]} or rows
+
+    def _row(self, host: str, aspects: Aspects, selection: Selection | None) -> Document:
+        """Return a row. Leaving the plays mends nothing, since the run that says so may have had an old checkout."""
+        attempted = max((aspects[name]["began"] for name in (START, RUN) if name in aspects), default=0)
+        if not selection or host in selection.hosts or selection.finding["began"] <= attempted:
+            return self._document(aspects, self._stale_before)
+        row = self._document({name: each for name, each in aspects.items() if name != ERROR}, None)
+        problems = [state for state in row["states"] if state in PROBLEMS and state != "never"]
+        left = run_document(selection.finding) | {"result": "left"}
+        return row | {"states": problems or ["retired"], "left": left}
+
+    def _document(self, aspects: Aspects, stale_before: float | None) -> Document:
+        return row_document(aspects, self._last_results, self._causes, stale_before)
+
+
+def fleet_status(
+    database: sqlite3.Connection,
+    hosts: Mapping[str, HostIdentity],
+    wanted: StatusFilter,
+    select: Select = lambda _rows, _aspect: {},
+    unlisted: Collection[str] = (),
+) -> Document:
+    """Return the status of `hosts`. Those that are `unlisted` in the inventory show only with a problem."""
+    findings = Rows(database, {one_line(host): identity for host, identity in hosts.items()}, unlisted)
+    choice = _RowChoice(database, findings, wanted, select)
     latest: dict[str, dict[Playbook, Aspects]] = {}
     rows: dict[tuple[str, Playbook], Document] = {}
     for host in map(str, hosts):
         name = one_line(host)
-        chosen = {playbook: aspects for playbook, aspects in findings.of(name).items() if is_chosen(playbook)}
-        latest[name] = {playbook: aspects for playbook, aspects in chosen.items() if aspects}
-        for playbook, aspects in (latest[name] or {("", ""): findings.without_playbook(name)}).items():
-            row = _row(aspects, _open_failure(aspects, last_results), causes, wanted.stale_before)
-            if chosen and not latest[name]:
-                row["states"] = ["retired"]
+        latest[name] = choice.aspects_of(name)
+        for playbook, row in choice.rows_of(host, latest[name], is_listed=host not in unlisted).items():
             if not wanted.states or not set(wanted.states).isdisjoint(row["states"]):
                 project, path = playbook
                 rows[name, playbook] = {"host": host, "project": project or None, "playbook": path or None, **row}
+    is_shared = {playbook: row["number"] for playbook, row in findings.about_playbooks(SHARED)}
     if wanted.with_recent:
         _add_recent(database, rows, findings)
     totals = {state: len({row["host"] for row in rows.values() if state in row["states"]}) for state in STATES}
     shows_errors = not wanted.states or "error" in wanted.states
-    not_started = _not_started(database, findings, latest) if shows_errors else []
+    not_started = _not_started(findings, latest) if shows_errors else []
     return {
         "format_version": FORMAT_VERSION,
         "has_problems": bool(not_started) or any(totals[state] for state in PROBLEMS),
+        "shared": any(is_shared.get(playbook) for of_host in latest.values() for playbook in of_host),
         "hosts": len({host for host, _ in rows}),
         "totals": totals,
         "not_started": not_started,
@@ -103,24 +143,39 @@ def fleet_status(database: sqlite3.Connection, hosts: Mapping[str, HostIdentity]
     }
 
 
-def _not_started(
-    database: sqlite3.Connection, findings: Rows, latest: Mapping[str, Mapping[Playbook, Aspects]]
-) -> list[Document]:
+def _not_started(findings: Rows, latest: Mapping[str, Mapping[Playbook, Aspects]]) -> list[Document]:
     """Return the playbooks that have failed to start since they last ran on any of the hosts in `latest`.
 
     A playbook that has never run there, such as a mistyped one, is none of them.
     """
     errors: dict[Playbook, sqlite3.Row] = {}
-    for error in database.execute("SELECT * FROM latest WHERE aspect = ? AND host = '' ORDER BY began", (ERROR,)):
-        _, playbook = findings.place_of(error)
+    for playbook, error in findings.about_playbooks(ERROR):
         of_hosts = (rows.get(playbook, {}) for host, rows in latest.items() if findings.is_about(error, host))
         times = [aspects[RUN]["began"] for aspects in of_hosts if RUN in aspects]
         if times and max(times) < error["began"]:
             errors[playbook] = error
     return [
-        {"project": project or None, "playbook": path, "run": _run(errors[project, path])}
+        {"project": project or None, "playbook": path, "run": run_document(errors[project, path])}
         for project, path in sorted(errors)
     ]
+
+
+def unknown_playbooks(database: sqlite3.Connection, patterns: Sequence[str]) -> dict[str, str]:
+    """Return the `patterns` that name neither a file nor a playbook that has run, each with a suggestion."""
+    query = "SELECT DISTINCT project, path FROM latest JOIN playbooks USING (playbook) WHERE host != ''"
+    known: list[Playbook] = [tuple(row) for row in database.execute(query)] if patterns else []
+    return {
+        pattern: did_you_mean(pattern, [path for _, path in known])
+        for pattern in patterns
+        if not (os.path.lexists(pattern) or any(_is_chosen([pattern], playbook) for playbook in known))
+    }
+
+
+def has_workspace(database: sqlite3.Connection, name: str) -> bool:
+    """Whether any run has used the workspace `name`."""
+    wanted = source_identity("", name).workspace
+    findings = database.execute("SELECT DISTINCT address FROM latest")
+    return not wanted or any(identity_of(finding).workspace == wanted for finding in findings)
 
 
 def _is_chosen(patterns: Sequence[str], playbook: Playbook) -> bool:
@@ -132,101 +187,6 @@ def _is_chosen(patterns: Sequence[str], playbook: Playbook) -> bool:
         elif fnmatchcase(f"/{playbook[1]}", f"*/{pattern}"):
             return True
     return not patterns
-
-
-def _newest(aspects: Aspects, *names: str) -> sqlite3.Row | None:
-    return max((aspects[name] for name in names if name in aspects), key=lambda row: row["began"], default=None)
-
-
-def _last_results(database: sqlite3.Connection, run_id: str) -> dict[str, float]:
-    """Return the time of each host's last result in a run."""
-    query = (
-        "SELECT host, began + max(start_ms + duration_ms) / 1000.0 "
-        "FROM runs JOIN results USING (run) WHERE id = ? GROUP BY host"
-    )
-    return dict(database.execute(query, (run_id,)))
-
-
-def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, float]]) -> sqlite3.Row | None:
-    """Return the newest failure, unless a complete success has mended it."""
-    failure, success = _newest(aspects, FAILURE, START), aspects.get(SUCCESS)
-    if not failure or not success or failure["began"] > success["began"]:
-        return failure
-    if (failure["ended"] or 0) <= success["began"]:
-        return None
-    # The runs overlap, so the one that began first may have been on the host last.
-    failed, succeeded = (last_results(run["id"]).get(run["host"], run["began"]) for run in (failure, success))
-    return failure if failed > succeeded else None
-
-
-def _open_error(aspects: Aspects) -> sqlite3.Row | None:
-    """Return the error that has kept a run from the host, unless one has reached it since."""
-    reached = aspects[RUN]["began"] if RUN in aspects else 0
-    if ERROR in aspects and aspects[ERROR]["result"] == NOT_REACHED and aspects[ERROR]["began"] == reached:
-        return aspects[ERROR]  # under `--stack`, the playbooks of one run share a row
-    errors = aspects.get(ERROR), aspects.get(UPDATE)
-    return next((error for error in errors if error and error["number"] and error["began"] > reached), None)
-
-
-def _confirmed_at(aspects: Aspects) -> float:
-    """Return the time of the last success, or of a later `pull` that has found its revision to be the newest."""
-    success, idle = aspects.get(SUCCESS), aspects.get(IDLE)
-    if not success:
-        return 0
-    return max(success["began"], idle["began"] if idle and idle["revision"] == success["revision"] else 0)
-
-
-def _row(aspects: Aspects, failure: sqlite3.Row | None, causes: Causes, stale_before: float | None) -> Document:
-    last, success = _newest(aspects, RUN, START), aspects.get(SUCCESS)
-    if failure and last and success and last["id"] == success["id"]:
-        last = failure
-    succeeded = success["began"] if success else 0
-    # A complete success has made the planned changes, and put back what had drifted.
-    planned, drift = (
-        finding if finding and finding["began"] > succeeded else None
-        for finding in (aspects.get(CHECK), aspects.get(DRIFT))
-    )
-    pending = sorted({row["result"] for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"]})
-    error, confirmed = _open_error(aspects), _confirmed_at(aspects)
-    unmended = error or failure
-    result = last["result"] if last else "never"
-    conditions = {
-        result: result not in ("ok", "partial"),
-        "error": error,
-        "incomplete": result == "partial" and (failure or not success),
-        "stale": stale_before is not None and result not in ("never", "reverted") and confirmed < stale_before,
-        "pending": pending,
-        "drift": drift and (drift["number"] or drift["result"] == "replaced"),
-        "planned": planned and planned["number"],
-    }
-    return {
-        "states": [state for state in STATES if conditions.get(state)] or ["ok"],
-        "last_run": last and _run(last),
-        "last_success": success and _run(success),
-        "confirmed": _timestamp(confirmed) if confirmed else None,
-        "error": error and _run(error),
-        "cause": unmended and causes.of(unmended["id"], unmended["host"]),
-        "pending_handlers": pending,
-        "planned": planned and _run(planned),
-        "drift": drift and _run(drift),
-    }
-
-
-def _run(finding: sqlite3.Row) -> Document:
-    return {
-        "id": finding["id"],
-        "began": _timestamp(finding["began"]),
-        "result": finding["result"],
-        "changes": finding["number"],
-        "revision": finding["revision"] or None,
-        "user": finding["user"],
-        "job_url": finding["job"] or None,
-    }
-
-
-@lru_cache(maxsize=1024)
-def _timestamp(seconds: float) -> str:
-    return datetime.fromtimestamp(seconds, UTC).isoformat(timespec="seconds")
 
 
 def _add_recent(database: sqlite3.Connection, rows: Mapping[tuple[str, Playbook], Document], findings: Rows) -> None:
@@ -241,7 +201,7 @@ def _add_recent(database: sqlite3.Connection, rows: Mapping[tuple[str, Playbook]
     for finding in database.execute(query, (RUN,)):
         place = findings.place_of(finding)
         if place in unfilled and findings.is_about(finding, place[0]):
-            unfilled[place].append(_run(finding))
+            unfilled[place].append(run_document(finding))
             if len(unfilled[place]) == RECENT_RUNS:
                 del unfilled[place]
         if not unfilled:

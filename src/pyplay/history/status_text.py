@@ -6,17 +6,23 @@ from collections import Counter
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from pyplay.history.status import PROBLEMS, STATES
+from pyplay.history.findings import UNREAD
+from pyplay.history.row_states import PROBLEMS, STATES
 from pyplay.history.text import local_time, table
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.history.status import Document
+    from pyplay.history.row_states import Document
     from pyplay.history.text import Paint
 
 _TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST SUCCESS", "REVISION", "WHO", "NOTES")
+_EVENTS = {
+    "unprobed": "not reached by a drift check",
+    "retired": "retired by hand",
+    "left": "in no play of a later run",
+}
 
 
 def table_lines(status: Document, paint: Paint) -> Iterator[str]:
@@ -39,8 +45,13 @@ def not_started_lines(status: Document) -> Iterator[str]:
     """Yield a sentence for each playbook whose latest run could not start."""
     for entry in status["not_started"]:
         run = entry["run"]
-        origin = f"{local_time(run['began'])[:-3]}, {run['user']}"
-        yield f"The latest run of {entry['playbook']} ({origin}) could not start: see `pyplay runs show {run['id']}`."
+        where = " on the hosts of an unreadable inventory source" if run["result"] == UNREAD else ""
+        hint = f"see `pyplay runs show {run['id']}`"
+        yield f"The latest run of {entry['playbook']} ({_origin(run)}) could not start{where}: {hint}."
+
+
+def _origin(run: Document) -> str:
+    return f"{local_time(run['began'])[:-3]}, {run['user']}"
 
 
 def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
@@ -62,11 +73,14 @@ def notes(row: Document) -> Iterator[str]:
         yield "still running, or ended without a report"
     if cause := row["cause"]:
         place = f" on {cause['host']}" if cause["host"] != one_line(row["host"]) else ""
-        yield ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", cause["message"]]))
+        is_past = "incomplete" in row["states"] and not row["error"]
+        lead = "no whole run since the failure " if is_past else ""
+        yield lead + ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", cause["message"]]))
     if row["error"]:
         yield f"error in run {row['error']['id']}"
     if row["pending_handlers"]:
-        yield f"pending: {', '.join(row['pending_handlers'])}"
+        yield f"pending: {', '.join(row['pending_handlers'])} (reported by {row['pending']['user']})"
+    yield from (f"{text} ({_origin(row[key])})" for key, text in _EVENTS.items() if row[key])
     for key, verb, check in (("planned", "would change", "check"), ("drift", "drifted", "drift check")):
         if row[key] and row[key]["changes"]:
             yield f"{row[key]['changes']} {verb}"
@@ -106,7 +120,7 @@ def prometheus_lines(status: Document) -> Iterator[str]:
     """Yield gauges in Prometheus's text format. They have no timestamps, which the textfile collector refuses."""
     inventory = _labels(status, "inventory")
     labelled = [(f"{inventory},{_labels(row, 'host', 'project', 'playbook')}", row) for row in status["rows"]]
-    yield from _heading("status_complete", "Whether the shared history, if there is one, could be read.")
+    yield from _heading("status_complete", "Whether the whole inventory, and any shared history, could be read.")
     yield f"pyplay_status_complete{{{inventory}}} {int(status['complete'])}"
     yield from _heading("hosts", "Hosts that are in this state with some playbook.")
     yield from (f'pyplay_hosts{{{inventory},state="{state}"}} {status["totals"][state]}' for state in STATES)

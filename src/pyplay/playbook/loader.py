@@ -6,6 +6,7 @@ it again whenever hosts reach an include_tasks or include_role.
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import cycle_notes, format_cycle
@@ -16,6 +17,7 @@ from pyplay.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
 from pyplay.playbook.playparse import PlayParser
 from pyplay.playbook.roleparse import RoleParser, compile_role
 from pyplay.playbook.search import find_tasks_file, report_missing_tasks_file, searched_for_tasks
+from pyplay.playbook.walk import tasks_of
 from pyplay.playbook.workspace import Workspace
 from pyplay.source import inputs, yaml
 from pyplay.source.text import SourceMap
@@ -63,7 +65,9 @@ class PlaybookLoader:
         Raises PlaybookError with every error found.
         """
         with self._workspace.collecting_errors():
-            return self._plays.parse_file(inputs.named_by_user(inputs.abspath(path)))
+            plays = self._plays.parse_file(inputs.named_by_user(inputs.abspath(path)))
+            _count_namesakes(plays)
+            return plays
         return []
 
     def read_file(self, path: str) -> Any:
@@ -215,3 +219,13 @@ class PlaybookLoader:
         merging = self._workspace.settings.hash_behaviour == "merge"
         context = context.with_params(parent.vars, params or {}, merging=merging)
         return replace(context, handler=True) if handler else context
+
+
+def _count_namesakes(plays: list[Play]) -> None:
+    """Set `namesakes` of the plays' own handlers, so that one which is pending is not taken for another."""
+    earlier = Counter[str]()
+    for play in plays:
+        handlers = [handler for handler in tasks_of(play.handlers) if handler.name and handler.role is None]
+        for handler in handlers:
+            handler.namesakes = earlier[str(handler.name)]
+        earlier.update({str(handler.name) for handler in handlers})

@@ -151,6 +151,7 @@ class Task:
     tags: tuple[Any, ...] = ()
     notify: tuple[Any, ...] = ()
     listen: tuple[Any, ...] = ()
+    namesakes: int = 0  # of a play's own handler: how many earlier plays of the playbook have one of its name
     lifecycle: Any = None  # a `lifecycle.rules.Rules`, merged from the task and its blocks
     # connection and user
     connection: Any = None

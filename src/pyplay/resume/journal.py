@@ -21,6 +21,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.forwarding import ForwardingObserver
 from pyplay.engine.render import flattened
 from pyplay.engine.state import Phase
+from pyplay.playbook.walk import tasks_of
 from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_key
 from pyplay.resume.pending_store import StoredHandlers
 from pyplay.resume.sent_task import SentTask
@@ -119,6 +120,8 @@ class ProgressJournal(ForwardingObserver):
         history = None if self.is_dry else self.history
         playbook = playbook_name(self.project, name)
         self.files = StoredHandlers(self.project, [playbook], self._applies, history, on_error=self._warn_not_stored)
+        if history is not None and self._runs_earlier:
+            self.files.add_those_of_status()
         save = None if self.is_dry else self._save_pending
         self.pending = PendingHandlers(
             self.context.observer, {}, save, on_run=self._clear_handler, warn=self._warn_of_earlier
@@ -241,6 +244,8 @@ class ProgressJournal(ForwardingObserver):
         self.pending.batch_made(batch)
         if self.history is not None:
             self.history.hosts_began(batch.play.id, filter(self.takes_part, batch.hosts))
+            for host in filter(self._earlier.get, batch.hosts):
+                self.files.tell_status(host, {*map(handler_key, tasks_of([batch.handlers.block]))})
 
     def stage_began(self, units: Sequence[Task | Block], rescued: Collection[Task], hosts: Sequence[str]) -> None:
         """Remember the blocks of the stage, which the hosts' states do not show."""

@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 import os
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.history.origin import playbook_identity
 from pyplay.resume.pending_handlers import name_digest
@@ -40,7 +40,7 @@ class PendingFiles:
         self._project, self._playbook, self._labels, self._on_error = project, playbook, labels, on_error
         self._directory = f"{state_directory(os.environ)}/pending-handlers"
         self._pending: dict[str, dict[str, str]] = {}
-        self._names: dict[tuple[str, str], set[str]] = {}  # by host and key
+        self._files: dict[tuple[str, str], dict[str, dict[str, Any]]] = {}  # by host and key, and then by name
         self._listed: dict[tuple[str, ...], list[str]] = {}  # by the digests of the playbook and the host
         with suppress(OSError):
             for name in sorted(os.listdir(self._directory)):
@@ -58,9 +58,16 @@ class PendingFiles:
     def _read(self, host: str, name: str) -> None:
         with suppress(OSError, ValueError, KeyError, TypeError), open(f"{self._directory}/{name}", "rb") as file:
             stored, key = dict(json.load(file)), name.rpartition("-")[2]
-            if self._project.identities.has_mark(host, str(stored.get("identity", ""))):
+            if self._project.identities.owes(host, str(stored.get("identity", ""))):
                 self._labels[key], self._pending[host][key] = str(stored["handler"]), str(stored["notifier"])
-                self._names.setdefault((host, key), set()).add(name)
+                self._files.setdefault((host, key), {})[name] = stored
+
+    def taken_over(self, host: str) -> list[str]:
+        """Return the handlers of `host` that were notified under another identity, such as an earlier address."""
+        return [key for key in self.of(host) if any(self._left(host, each) for each in self._files[host, key].values())]
+
+    def _left(self, host: str, stored: dict[str, Any]) -> str:
+        return self._project.identities.after_run(host, str(stored.get("identity", "")))
 
     def _starts(self, host: str) -> Iterator[tuple[str, str]]:
         """Yield how the names of the files of `host` may begin."""
@@ -93,15 +100,21 @@ class PendingFiles:
         """Write or remove a handler's file."""
         if notifier is None:
             self.of(host).pop(key, None)
-            for name in self._names.pop((host, key), ()):
-                with suppress(OSError):
-                    os.unlink(f"{self._directory}/{name}")
+            for name, stored in self._files.pop((host, key), {}).items():
+                if marks := self._left(host, stored):
+                    self._write(name, stored | {"identity": marks})
+                else:
+                    with suppress(OSError):
+                        os.unlink(f"{self._directory}/{name}")
             return
         self.of(host)[key], identity = notifier, self._project.identities.mark(host)
         name = "-".join((_digest_of(self._playbook), name_digest(host), name_digest(identity), key))
-        self._names.setdefault((host, key), set()).add(name)
         handler = self._labels.get(key, key)
         stored = {"format": FORMAT, "host": host, "identity": identity, "handler": handler, "notifier": notifier}
+        self._files.setdefault((host, key), {})[name] = stored
+        self._write(name, stored)
+
+    def _write(self, name: str, stored: dict[str, Any]) -> None:
         try:
             write_private(self._directory, name, json.dumps(stored).encode())
         except OSError as error:

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     ByHost = Mapping[str, Mapping[str, str]]
 
 _MAX_REMOVED, _MAX_SEARCHED = 50, 4000
+_DIGEST_LENGTH = 16
 _ARGUMENT = "argument "  # marks the last part of a path, which counts only as the argument of a command
 
 
@@ -41,12 +42,13 @@ def name_digest(text: str) -> str:
     """Return a digest of `text`. Names are not stored directly in the ledger, whose documents are not encrypted."""
     import hashlib  # noqa: PLC0415  # the import takes 3 ms and is often not needed
 
-    return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:16]
+    return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:_DIGEST_LENGTH]
 
 
 def handler_key(handler: Task) -> str:
-    """Return the key under which `handler` is stored."""
-    return name_key(handler.name or handler.address, handler.role.name if handler.role else "")
+    """Return the key under which `handler` is stored. A number follows the digest if earlier plays have its name."""
+    key = name_key(handler.name or handler.address, handler.role.name if handler.role else "")
+    return f"{key}{handler.namesakes or ''}"
 
 
 def name_key(name: object, role: str = "") -> str:
@@ -172,11 +174,26 @@ class PendingHandlers(ForwardingObserver):
                 self._end_include(iterator, host)
         for host in filter(self._carried_over.get, hosts):
             named = {handler_key(handler): handler for handler in handlers if isinstance(handler, Task)}
+            self._renumber(host, named)
             for name, notifier in list(self._carried_over[host].items()):
                 is_reached = notifier.partition(" ")[0] in self._reached_tasks[host]
                 if name in named and (task is self._last_flush or is_reached):
                     iterator.notify((host,), (named[name],))
                     del self._carried_over[host][name]
+
+    def _renumber(self, host: str, keys: Iterable[str]) -> None:
+        """Give the play's `keys` to its carried-over handlers, in case other plays with their names have come or gone.
+
+        A key without a number, as 0.4.0 has stored them all, belongs to the host's first play that has the name.
+        """
+        by_name = {key[:_DIGEST_LENGTH]: key for key in keys}
+        for old, notifier in list(self._carried_over[host].items()):
+            new = by_name.get(old[:_DIGEST_LENGTH], old)
+            if new != old and (old in by_name or notifier.partition(" ")[0] in self._reached_tasks[host]):
+                del self._carried_over[host][old]
+                self._pending[host].pop(old, None)
+                self.carry_over(host, {new: notifier})
+                self._unsaved_hosts.add(host)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record that a notifying task was reached, or that a handler has run."""

@@ -8,6 +8,7 @@ handler has run. Each change also goes into the run's log, from which `status` s
 from __future__ import annotations
 
 from collections import defaultdict
+from contextlib import suppress
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.playbook.walk import tasks_of
@@ -16,7 +17,7 @@ from pyplay.resume.pending_handlers import handler_key
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
     from pyplay.history.recorder import HistoryRecorder
     from pyplay.history.rows import Playbook
@@ -70,6 +71,23 @@ class StoredHandlers:
         self._saved: defaultdict[str, dict[str, str]] = defaultdict(dict)  # what this command has last saved
         self._inherited: set[tuple[str, str]] = set()  # the hosts and keys of those that were pending before
 
+    def add_those_of_status(self) -> None:
+        """Also take on the handlers that only `status` knows of, such as those of a colleague's plain run."""
+        with suppress(ImportError):
+            from pyplay.resume.pending_in_history import HistoryHandlers  # noqa: PLC0415  # Python can be built without SQLite
+
+            self._stores.insert(0, HistoryHandlers(self._project, self.playbook, self.labels))
+
+    def tell_status(self, host: str, in_play: Collection[str]) -> None:
+        """Log the handlers of `host` that the history may lack, because a job's log was lost or the host has moved.
+
+        Of a stack that several playbooks share, only the handlers `in_play` are known to belong to this one.
+        """
+        is_own_stack = len(self._project.request.playbooks) == 1 and not self._project.settings.stack
+        of_applies = [key for key in self._ledger.of(host) if is_own_stack or key in in_play] if self._ledger else []
+        for key in (*of_applies, *self._files[self.playbook].taken_over(host)):
+            self._log(self.playbook, host, key, is_pending=True)
+
     def stored(self, host: str) -> dict[str, str]:
         """Return the handlers that are pending on `host`, and the notified names."""
         return {key: notifier for store in self._stores for key, notifier in store.of(host).items()}
@@ -107,7 +125,7 @@ class StoredHandlers:
 
     def remove_earlier(self, host: str, key: str) -> None:
         """Forget a handler that has not run. A plain run leaves those of applies to the next apply."""
-        self._clear(host, key, self._stores if self._writes_ledger else [*self._files.values()])
+        self._clear(host, key, [store for store in self._stores if self._writes_ledger or store is not self._ledger])
 
     def has_run(self, host: str, key: str) -> None:
         """Clear a handler that has run on `host`, whoever had left it pending."""

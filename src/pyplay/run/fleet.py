@@ -3,20 +3,27 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.history.findings import RETIRED, Finding
+from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.history.findings import EXPECTS, RETIRED, Finding
 from pyplay.history.identity import inventory_name
+from pyplay.history.selections import selections
 from pyplay.history.sharing import reading_shared
-from pyplay.history.status import fleet_status
+from pyplay.history.status import fleet_status, has_workspace, unknown_playbooks
 from pyplay.inventory.patterns import select_names
 from pyplay.report.shown import one_line
 from pyplay.run.remembering import remember_findings
 from pyplay.source.state import state_directory
 
 if TYPE_CHECKING:
-    from pyplay.history.status import Document, StatusFilter
+    import sqlite3
+    from collections.abc import Iterator
+
+    from pyplay.history.row_states import Document
+    from pyplay.history.status import StatusFilter
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -28,10 +35,33 @@ def status_of(project: Project, wanted: StatusFilter) -> Document:
     if not names:  # an inventory that has broken must not look like a healthy fleet
         hint = "name an inventory with -i, and check --limit; `-i localhost,` is this machine"
         raise AuthorError.of("no-hosts", "there is no host to show the status of", help=hint)
-    hosts = {name: project.identities.of(name) for name in names}
-    with reading_shared(state, project.settings, project.warn) as (database, is_complete):
-        status = fleet_status(database, hosts, wanted)
-    return {"complete": is_complete, "inventory": _inventory_label(project), **status}
+    unlisted = ["localhost"] if "localhost" not in inventory.hosts and _admits_localhost(project) else []
+    hosts = {name: project.identities.of(name) for name in (*names, *unlisted)}
+    select = partial(selections, inventory=inventory, inventory_digest=project.identities.of_inventory)
+    with reading_shared(state, project.settings, project.warn) as (database, is_up_to_date):
+        status = fleet_status(database, hosts, wanted, select, unlisted)
+        for pattern, hint in unknown_playbooks(database, wanted.playbooks).items():
+            message = f"{pattern} is neither a file nor a playbook in the history"
+            project.warn(Diagnostic("status", message, severity=Severity.WARNING, help=hint))
+        gaps = dict(_gaps(project, database, is_shared=status.pop("shared")))
+    for gap, hint in gaps.items():
+        project.warn(Diagnostic("status", f"the status is incomplete: {gap}", severity=Severity.WARNING, help=hint))
+    return {"complete": is_up_to_date and not gaps, "inventory": _inventory_label(project), **status}
+
+
+def _admits_localhost(project: Project) -> bool:
+    return bool(select_names(project.inventory, "localhost", limit=project.options.limit))
+
+
+def _gaps(project: Project, database: sqlite3.Connection, *, is_shared: bool) -> Iterator[tuple[str, str]]:
+    """Yield each reason why hosts or runs may be missing, with a hint."""
+    if not all(project.inventory.parsed.values()):
+        yield "an inventory source could not be read", "repair it, or leave it out"
+    if is_shared and not project.settings.history_url:
+        hint = "ask from the project's directory, or set ANSIBLE_CONFIG"
+        yield "these runs belong to a shared history, but `history_url` is not set", hint
+    if project.request.workspace and not has_workspace(database, project.workspace):
+        yield f"no run has used the workspace {project.workspace}", "`pyplay workspace list` shows all"
 
 
 def _inventory_label(project: Project) -> str:
@@ -46,15 +76,15 @@ def retire(project: Project, console: Console, wanted: StatusFilter) -> list[Doc
         raise AuthorError.of(
             "retire",
             "nothing was retired, because newer runs may be missing",
-            help="try again when the shared history can be read",
+            help="try again when the status is complete",
         )
-    rows = [row for row in status["rows"] if row["playbook"]]
+    rows = [row for row in status["rows"] if (row["playbook"] or not wanted.playbooks) and not row["retired"]]
     if not rows:
         raise AuthorError.of("retire", "there is no such row to retire", help="`pyplay status` shows the rows")
-    findings = (
+    findings = [
         Finding(
             row["project"] or "",
-            row["playbook"],
+            row["playbook"] or "",
             row["host"],
             str(project.identities.of(row["host"])),
             RETIRED,
@@ -62,7 +92,10 @@ def retire(project: Project, console: Console, wanted: StatusFilter) -> list[Doc
             0,
         )
         for row in rows
-    )
+    ]
+    if not (project.options.limit or wanted.states):  # nor are these playbooks expected on the hosts that come later
+        playbooks = {(finding.project, finding.playbook) for finding in findings}
+        findings += [Finding(*name, "", project.identities.of_inventory, EXPECTS, "", 0) for name in playbooks]
     if not remember_findings(project, console, "retire", findings, ("status", *wanted.playbooks, "--retire")):
         hint = "check the setting `history`, and that the state directory can be written"
         raise AuthorError.of("retire", "nothing was retired, because the history cannot record it", help=hint)

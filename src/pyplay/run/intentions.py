@@ -74,10 +74,14 @@ class Intentions(Course):
         plays = self._plays.get(playbook)
         return plays is None or any(play.id in self._open_plays and play.id not in begun_plays for play in plays)
 
-    def are_all_hosts(self, playbook: str, hosts: Collection[str]) -> bool:
-        """Whether the inventory alone, and no variable or task, has given `playbook` these `hosts`."""
-        is_open = any(play.id in self._open_plays or _has_template(play) for play in self._plays[playbook])
-        return not is_open and self._hosts[playbook] == set(hosts)
+    def patterns_of(self, playbook: str, hosts: Collection[str]) -> list[str] | None:
+        """Return the patterns of `playbook` if they alone, and no variable or task, have given it these `hosts`."""
+        plays = self._plays[playbook]
+        is_open = any(play.id in self._open_plays or _has_template(play) for play in plays)
+        is_for_localhost = hosts and self._project.inventory.hosts.keys().isdisjoint(hosts)  # any host may `pull` it
+        if is_open or is_for_localhost or not self._hosts[playbook].issuperset(hosts):
+            return None
+        return sorted({comma_joined(play.hosts) for play in plays})
 
     def without_later_play(self, playbook: str, play: int, hosts: Iterable[str]) -> set[str]:
         """Return those of `hosts` that no play after the one with this id can select."""

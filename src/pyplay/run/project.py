@@ -187,7 +187,15 @@ class Project:
 
         directory = next(iter(self.directories), self.directory)
         files = VarsFiles(directory, vault=self.vault, extensions=self.settings.yaml_valid_extensions)
-        return HostIdentities(self.inventory, files, self.extra_vars, self.workspace, is_pulling=self.caller.is_pull)
+        return HostIdentities(
+            self.inventory,
+            files,
+            self.extra_vars,
+            self.workspace,
+            self.render,
+            connection=self.request.connection,
+            is_pulling=self.caller.is_pull,
+        )
 
     @cached_property
     def _parsed_inventory(self) -> Inventory:

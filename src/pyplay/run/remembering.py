@@ -278,7 +278,7 @@ class _WatchedRun:
 
     def _last_findings(self, outcome: str, error: BaseException | None) -> Iterator[Finding]:
         """Yield what a real run says about the hosts that it has made no attempt on."""
-        from pyplay.history.findings import ERROR, NOT_REACHED, Finding  # noqa: PLC0415  # not before the zygote is forked
+        from pyplay.history.findings import ERROR, NOT_REACHED, UNREAD, Finding  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.run import status_notes  # noqa: PLC0415
         from pyplay.run.stack_names import declared_moves  # noqa: PLC0415
 
@@ -288,19 +288,20 @@ class _WatchedRun:
             return
         if project.playbooks and not head.is_plan:
             yield from status_notes.of_moves(project, declared_moves(project))
+        yield from status_notes.of_stack(project)
         unread, have_own_rows = self._unread_sources(), len(set(head.identities)) == len(head.playbooks)
         tells_all_hosts = outcome == "ok" and have_own_rows and not (unread or project.caller.is_pull)
         for path, playbook in zip(head.playbooks, head.identities, strict=True):
             hosts = recorder.attempts.stages[path]
-            yield from status_notes.of_unread_sources(project, playbook, unread)
+            yield from status_notes.of_unread_sources(project, playbook, unread, UNREAD)
             if not project.playbooks and head.own_name:
                 yield Finding(*playbook, head.own_name, "", ERROR, NOT_REACHED, 1)
             elif not project.playbooks and (isinstance(error, InventoryError) or outcome == "interrupted"):
                 yield from status_notes.of_unread_sources(project, playbook, project.options.inventory_sources or [""])
             elif self._intentions.has_unknown_hosts(path, recorder.begun_plays) and self._only is None:
                 yield from status_notes.of_unknown_plays(project, playbook, hosts)
-            elif tells_all_hosts and self._intentions.are_all_hosts(path, hosts):
-                yield from status_notes.of_other_hosts(project, playbook, hosts)
+            elif tells_all_hosts and self._only is None:
+                yield from status_notes.of_patterns(project, playbook, self._intentions.patterns_of(path, hosts))
 
     def _share_start(self) -> None:
         """Send the intended hosts. If that fails, the run says so when it cannot send its end either."""

@@ -1,14 +1,16 @@
-"""What a command tells the status besides its hosts' results: errors, hosts that have left, renames and drift."""
+"""What a command tells the status besides its hosts' results: errors, host patterns, renames and drift."""
 
 from __future__ import annotations
 
+import json
 import os
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.history.findings import DRIFT, ERROR, MOVED, RETIRED, Finding
+from pyplay.history.findings import DRIFT, ERROR, EXPECTS, MOVED, PROBE, SELECTS, STACK, Finding
 from pyplay.history.identity import source_identity
+from pyplay.history.origin import digest, playbook_identity
 from pyplay.history.rows import MOVE_SEPARATOR
 from pyplay.inventory.patterns import names_within
 from pyplay.run.stack_names import playbooks_of_stack, renamed_playbooks
@@ -21,10 +23,13 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-def of_unread_sources(project: Project, playbook: Playbook, sources: Iterable[str]) -> Iterator[Finding]:
+def of_unread_sources(
+    project: Project, playbook: Playbook, sources: Iterable[str], result: str = "error"
+) -> Iterator[Finding]:
     """Yield that `playbook` could not start for the hosts of these inventory `sources`, whichever those are."""
     for source in sources:
-        yield Finding(*playbook, "", str(source_identity(source, project.workspace)), ERROR, "error", 1)
+        identity = source_identity(source, project.workspace, project.options.inventory_sources)
+        yield Finding(*playbook, "", str(identity), ERROR, result, 1)
 
 
 def of_unknown_plays(project: Project, playbook: Playbook, known: Collection[str]) -> Iterator[Finding]:
@@ -38,13 +43,17 @@ def of_unknown_plays(project: Project, playbook: Playbook, known: Collection[str
         yield from of_unread_sources(project, playbook, sources)
 
 
-def of_other_hosts(project: Project, playbook: Playbook, selected: Collection[str]) -> Iterator[Finding]:
-    """Yield that the hosts which are not `selected` have left `playbook`, if they ever were in it."""
-    if selected and project.inventory.hosts.keys().isdisjoint(selected):
-        return  # it is for localhost, so any host may `pull` it
-    for host in _possible_hosts(project):
-        if host not in selected:
-            yield Finding(*playbook, host, str(project.identities.as_listed(host)), RETIRED, "left", 0)
+def of_patterns(project: Project, playbook: Playbook, patterns: Sequence[str] | None) -> Iterator[Finding]:
+    """Yield the host `patterns` of `playbook`, or with None, that no patterns tell its hosts."""
+    for aspect in (SELECTS,) if project.options.limit else (SELECTS, EXPECTS):
+        yield Finding(*playbook, "", project.identities.of_inventory, aspect, json.dumps(patterns), 0)
+
+
+def of_stack(project: Project) -> Iterator[Finding]:
+    """Yield that the rows of `--stack` belong to the command's playbooks."""
+    if stack := project.request.stack:
+        for path in project.request.playbooks:
+            yield Finding(*playbook_identity(path), "", digest(stack), STACK, stack, 0)
 
 
 def _possible_hosts(project: Project) -> list[str]:
@@ -84,9 +93,10 @@ def of_drift(
     checked = {*reports, *(hosts if document["complete"] else ())}
     for stack in sorted({stack for report in reports.values() for stack in report["stacks"]}):
         playbooks = playbooks_of_stack(project, stack, owners.get(stack, ()))
-        for host in checked.union(host for of_stack, host in drifted if of_stack == stack):
+        for host in checked.union(host for name, host in drifted if name == stack):
             status = reports[host]["status"] if host in reports else "probed"
             count, result = drifted[stack, host], "ok" if status == "probed" else status
+            identity, is_away = str(project.identities.of(host)), result == "unreachable"
+            yield from (Finding(*playbook, host, identity, PROBE, result, is_away) for playbook in playbooks)
             if count or result in ("ok", "replaced"):  # a host that was not checked keeps the drift that is known
-                identity = str(project.identities.of(host))
                 yield from (Finding(*playbook, host, identity, DRIFT, result, count) for playbook in playbooks)

@@ -11,7 +11,8 @@ from pyplay.cli import options as o
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import WORKSPACE
 from pyplay.history import status_text
-from pyplay.history.status import PROBLEMS, STATES, Document, StatusFilter
+from pyplay.history.row_states import PROBLEMS, STATES, Document
+from pyplay.history.status import StatusFilter
 from pyplay.report.shown import one_line
 
 _FORMATS = ("table", "json", "names", "prometheus", "html")
@@ -39,7 +40,7 @@ _OPTIONS = (
 def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retires: bool, **params: Any) -> int:
     """Show which hosts are failing, stale or never run, and who ran what last. Contacts no host.
 
-    Exits with 1 if the shared history cannot be read, after showing what is known.
+    Exits with 1 if an inventory source or the shared history cannot be read, after showing what is known.
     """
     from pyplay.run.fleet import retire, status_of  # noqa: PLC0415  # --help needs none of it
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
@@ -59,13 +60,16 @@ def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retir
     project, console = open_quietly(o.request(params), o.caller(params))
     if retires:
         for row in retire(project, console, wanted):
-            click.echo(f"Retired {row['playbook']} on {one_line(row['host'])}.")
+            click.echo(f"Retired {' on '.join(filter(None, [row['playbook'], one_line(row['host'])]))}.")
+            if row["pending_handlers"]:
+                click.echo(f"  Still pending there, until that playbook runs it: {', '.join(row['pending_handlers'])}")
         click.echo(
             f"To take it back: pyplay runs delete {project.run_id}{' --shared' if project.settings.history_url else ''}"
         )
         return 0
     status = status_of(project, wanted)
-    write_out(out, _text(status, "json" if as_json else form, is_coloured=out == "-"))
+    text = _text(status, "json" if as_json else form, is_coloured=out == "-")
+    write_out(out, text, is_private=form not in ("names", "prometheus"))
     if not status["complete"]:
         return 1
     return 2 if exit_code and status["has_problems"] else 0

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
 
-It maps each handler's key, a newline and the host's `HostIdentities.mark` to the digest of the notifying task's
+It maps each handler's key, a newline and its marks (see `HostIdentities.owes`) to the digest of the notifying task's
 address. Before schema 5, there was no mark.
 """
 
@@ -118,9 +118,7 @@ class LedgerHandlers:
     def _keys(self, host: str) -> dict[str, str]:
         """Return the handlers' keys by their entries in the document of `host`, without those of its namesakes."""
         entries = {entry: entry.partition("\n") for entry in self._bodies.get(host, ())}
-        return {
-            entry: key for entry, (key, _, mark) in entries.items() if self._project.identities.has_mark(host, mark)
-        }
+        return {entry: key for entry, (key, _, mark) in entries.items() if self._project.identities.owes(host, mark)}
 
     def of(self, host: str) -> dict[str, str]:
         """Return the handlers that are pending on `host`."""
@@ -128,8 +126,12 @@ class LedgerHandlers:
 
     def put(self, host: str, key: str, notifier: str | None) -> None:
         """Make a handler pending, or with None clear it."""
-        changes: dict[str, str | None] = {entry: None for entry, known in self._keys(host).items() if known == key}
-        changes[f"{key}\n{self._project.identities.mark(host, for_ledger=True)}"] = notifier
+        identities, changes = self._project.identities, dict[str, str | None]()
+        for entry in [entry for entry, known in self._keys(host).items() if known == key]:
+            changes[entry] = None
+            if marks := identities.after_run(host, entry.partition("\n")[2]):
+                changes[f"{key}\n{marks}"] = self._bodies[host][entry]
+        changes[f"{key}\n{identities.mark(host)}"] = notifier
         self._unsaved[str.__str__(host)] |= changes
         self._bodies[host] = _changed(self._bodies.get(host), changes)
 
