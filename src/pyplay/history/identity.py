@@ -207,6 +207,9 @@ class HostIdentities:
         files = [source for source in self._inventory.vars_files if type(source) is VarsFiles]  # no plugins
         layers = host_layers(self._inventory, listed, [self._playbook_vars], files)
         route = _route_of([{} if host in LOCALHOST_NAMES else self._options, *layers, self._extra_vars])
+        overrides = route.items() ^ _route_of(layers).items()
+        if not (route or overrides):
+            return identity
         address = next(filter(None, map(route.get, _ADDRESS_VARIABLES)), "")
         is_written_out = address and not any(map(is_template, route.values()))
         # `status` may not see the playbook's variables, so those of the inventory come first.
@@ -217,7 +220,7 @@ class HostIdentities:
             route=_short(repr(sorted(route.items()))) if is_written_out else "",
             target=_short(self._rendered(host, route.keys() & _ADDRESS_VARIABLES, variables)),
             port=_short(self._rendered(host, route.keys() & _PORT_VARIABLES, variables)),
-            overrides=_short(repr(sorted(route.items() ^ _route_of(layers).items()))),
+            overrides=_short(repr(sorted(overrides))),
         )
 
     def _rendered(self, host: str, names: set[str], variables: Mapping[str, Any]) -> str:
