@@ -34,11 +34,6 @@ if TYPE_CHECKING:
 _CHUNK = 1 << 16
 _EXIT_SECONDS = 1.0  # for the outer shell to exit after its report
 _STDERR_PREFIX = "E-"  # prefixes the marker that is written to standard error
-# The report is assembled, so that `ps` does not show it. The shell's own "Killed" goes nowhere.
-_OUTER = (
-    '{before}exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); s=$?; {after}'
-    "printf %s%s:%s: {prefix} {marker} $s; printf %s%s:%s: {prefix} {marker} $s >&3; exit $s"
-)
 # The outer shell stays while the command runs, and `pkill -f NAME` must not find the user's line among its arguments.
 # So this starts the script `$0` in a new shell, and hands the arguments over in its environment.
 _WITH_HIDDEN_ARGUMENTS = (
@@ -47,10 +42,6 @@ _WITH_HIDDEN_ARGUMENTS = (
     '_names="$_names $_name"; _words="$_words \\"\\$$_name\\""; done; '
     'exec /bin/sh -c "set -- $_words; unset $_names; $0"'
 )
-# On a terminal, a lost connection hangs up the outer shell, and its exit hangs up the foreground group. So it outlives
-# the first, and before the second it lets another shell take the foreground and die there.
-_ON_TERMINAL = {"before": "trap : HUP; ", "after": 'ENV= /bin/sh -ic "kill -9 \\$\\$" >/dev/null; '}
-_ON_PIPES = {"before": "", "after": ""}
 _USABLE_DIRECTORY = 'test -r "$PWD" && test -x "$PWD" || cd 2>/dev/null || cd /; '
 # Lines end in CRLF, and reading gives end-of-file, also if the server has refused the terminal.
 _USUAL_TERMINAL = "stty min 0 opost onlcr 2>/dev/null || exec </dev/null; "
@@ -79,20 +70,12 @@ class RawCommand:
     async def start(self, connection: Connection, destination: Destination) -> RunningCommand | Completed:
         """Start the command. If the login shell rejects it, return how that ended. Raises like `start_program`."""
         marker, become = f"PYPLAY-{secrets.token_hex(8)}", destination.become
-        greeting = f"echo; echo {marker}; "
         stdin, reader = self.stdin, ""
         if variables := exports(self.environment):  # other users can read a command line, and sudo logs it
             stdin = f"{variables}\n{marker}\n".encode("utf-8", "surrogateescape") + stdin
             reader = run_input_until(marker)
-        prepare = reader + (_USUAL_TERMINAL if self.terminal and not self.stdin else "")
-        if self.shell is None:  # its start-up files may print, so the greeting comes after them
-            argv = [DEFAULT_SHELL, "-c", f'{prepare}exec "${{SHELL:-/bin/sh}}" -c "$0"', greeting + self.line]
-        else:
-            prepare = f"echo {_STDERR_PREFIX}{marker} >&2; {greeting}{prepare}{_USABLE_DIRECTORY}"
-            program = self.shell if "=" in self.shell else f"exec {self.shell}"
-            argv = [DEFAULT_SHELL, "-c", f"{prepare}{program} -c {shlex.quote(self.line)}"]
-        outer = _OUTER.format(prefix=END_PREFIX, marker=marker, **(_ON_TERMINAL if self.terminal else _ON_PIPES))
-        around = (DEFAULT_SHELL, "-c", _WITH_HIDDEN_ARGUMENTS, outer)
+        argv = self._middle_shell(marker, reader)
+        around = (DEFAULT_SHELL, "-c", _WITH_HIDDEN_ARGUMENTS, _outer_script(marker, on_terminal=self.terminal))
         try:
             started = await start_program(
                 connection, become, argv, marker=marker, first=stdin, pty=self.terminal, around=around
@@ -101,7 +84,7 @@ class RawCommand:
             if error.status is None or become is not None:
                 raise
             # Nothing has run. The host may lack /bin/sh, or have a restricted login shell.
-            line = greeting + reader + self.line
+            line = _greeting(marker) + reader + self.line
             argv = ["eval", line] if self.shell is None else [*shlex.split(self.shell), "-c", line]
             try:
                 started = await start_program(connection, None, argv, marker=marker, first=stdin)
@@ -110,6 +93,37 @@ class RawCommand:
                     raise
                 return Completed(again.status, b"", f"{again.output}\n".encode())
         return RunningCommand(started, marker, filters_errors=self.shell is not None and argv[0] == DEFAULT_SHELL)
+
+    def _middle_shell(self, marker: str, reader: str) -> list[str]:
+        """Return the command that prepares the inner shell, and becomes it. `reader` reads the task's environment."""
+        prepare = reader + (_USUAL_TERMINAL if self.terminal and not self.stdin else "")
+        if self.shell is None:  # its start-up files may print, so the greeting comes after them
+            return [DEFAULT_SHELL, "-c", prepare + 'exec "${SHELL:-/bin/sh}" -c "$0"', _greeting(marker) + self.line]
+        greetings = f"echo {_STDERR_PREFIX}{marker} >&2; {_greeting(marker)}"
+        program = self.shell if "=" in self.shell else f"exec {self.shell}"  # `exec` takes no assignments
+        inner_shell = f"{program} -c {shlex.quote(self.line)}"
+        return [DEFAULT_SHELL, "-c", greetings + prepare + _USABLE_DIRECTORY + inner_shell]
+
+
+def _greeting(marker: str) -> str:
+    """Return the commands that mark where the output of the user's line begins."""
+    return f"echo; echo {marker}; "
+
+
+def _outer_script(marker: str, *, on_terminal: bool) -> str:
+    """Return a script that runs its arguments, and then reports their exit status on both streams."""
+    commands = [
+        "exec 3>&2 2>/dev/null",  # the shell's own "Killed" goes nowhere
+        '(exec "$@" 2>&3 3>&-)',
+        "s=$?",
+    ]
+    if on_terminal:
+        outlive_connection = "trap : HUP"
+        # This shell's exit hangs up the foreground group. So another shell takes the foreground, and dies there.
+        leave_foreground = 'ENV= /bin/sh -ic "kill -9 \\$\\$" >/dev/null'
+        commands = [outlive_connection, *commands, leave_foreground]
+    report = f"printf %s%s:%s: {END_PREFIX} {marker} $s"  # assembled, so that `ps` does not show it
+    return "; ".join([*commands, report, f"{report} >&3", "exit $s"])
 
 
 @dataclass(frozen=True, slots=True)
