@@ -189,6 +189,11 @@ def test_the_status_shows_a_pull_that_cannot_update_until_it_can(pyplay, origin)
     assert [after(), after("--force")] == [(2, "error"), (0, "error")]
     (pyplay.root / "away").rename(pyplay.root / "origin")
     assert [after("-o"), after("nope.yml")] == [(0, "ok"), (5, "error")]
+    assert after() == (0, "ok")
+    origin.commit({"ansible.cfg": "junk"})
+    assert [after("-o"), after("-o")] == [(5, "error")] * 2
+    origin.commit({"ansible.cfg": "[defaults]"})
+    assert after("-o") == (0, "ok")
 
 
 @pytest.mark.long

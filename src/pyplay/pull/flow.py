@@ -13,7 +13,7 @@ from contextlib import chdir, contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.config.settings import load_settings
+from pyplay.config.settings import Settings, load_settings
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.inventory.patterns import HostNames, split_pattern
 from pyplay.pull.checkout import check_out
@@ -57,7 +57,7 @@ def pull(
     with _locked(directory) as lock:
         inside = replace(caller, zygote=None, warnings=(), is_pull=True)
         names = split_pattern(request.run.limit) if request.run.limit else _own_names(fqdn)
-        updates = Updates(directory, lock.with_suffix(".failed"), names, inside)
+        updates = Updates(directory, lock.with_suffix(".failed"), names, _with_present_settings(inside, directory))
         due = lock.with_suffix(".due")  # exists from a change of the checkout until a real run begins
         try:
             code, changed = _update(request, directory, caller)
@@ -65,6 +65,8 @@ def pull(
                 due.touch()
             may_run = not code or (request.force and not request.repository.verify_commit and directory.is_dir())
             in_checkout = _request_in(directory, request.run, fqdn) if may_run else None
+            if may_run:  # a run with broken settings could record nothing
+                updates = replace(updates, caller=replace(inside, settings=_settings_in(directory)))
         except AuthorError as error:
             updates.failed(f"The pull has ended with the error `{error.diagnostics[0].code}`.")
             raise
@@ -96,6 +98,19 @@ def _update(request: PullRequest, directory: Path, caller: Caller) -> tuple[int,
         _check_may_purge(request, directory)
     repository = replace(request.repository, url=_outside(request.repository.url))
     return check_out(repository, str(directory), caller, request.run.verbose)
+
+
+def _settings_in(checkout: Path) -> Settings:
+    with chdir(checkout):
+        return load_settings(os.environ, str(checkout))
+
+
+def _with_present_settings(caller: Caller, checkout: Path) -> Caller:
+    """Return `caller` with the settings from before the update, which say where to report that it has broken them."""
+    try:
+        return replace(caller, settings=_settings_in(checkout))
+    except (OSError, AuthorError):
+        return caller
 
 
 def _own_names(fqdn: str) -> list[str]:
