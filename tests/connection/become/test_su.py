@@ -54,3 +54,8 @@ def test_the_users_choice_of_a_shell_or_login_stands(exe, flags, adds_shell):
 def test_translated_prompts_are_recognized(word):
     assert Su().has_prompt(f"{word}: ".encode(), "KEY")
     assert not Su().has_prompt(word.encode(), "KEY")
+
+
+def test_sudos_login_shell_finds_nothing_to_expand():
+    line = Su().command(BecomeOptions(method="su", user="root", exe="sudo -i su -"), ["echo", "$HOME"], "key")[-1]
+    assert ("$" in line, subprocess.check_output(["/bin/sh", "-c", line], text=True)) == (False, "$HOME\n")

@@ -7,6 +7,7 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.connection.base import wrong_password
+from pyplay.connection.become.sudo import for_login_shell, starts_shell
 from pyplay.connection.shells import with_arguments, words_of
 
 if TYPE_CHECKING:
@@ -48,6 +49,8 @@ class Su:
         It is left out on systems where `-s` means something else or nothing, which only the host can tell.
         """
         su = f"{options.exe or 'su'} {options.flags or ''}".strip()
+        if starts_shell(words_of(options.exe or "")):  # as `sudo -i su` does
+            argv = for_login_shell(argv)
         arguments = [options.user, "-c", "exec " + shlex.join(argv)]
         if _chooses_shell(su):
             return with_arguments(su, *arguments)

@@ -51,7 +51,7 @@ class Sudo:
                 flags.append("-S")
         elif "-n" not in flags and "--non-interactive" not in flags:
             flags.append("-n")
-        program_argv = for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
+        program_argv = for_login_shell(argv) if starts_shell([*words_of(options.exe or ""), *flags]) else list(argv)
         asking = () if options.password is None else ("-p", prompt(key))
         line = " ".join([options.exe or "sudo", *flags])
         sudo_argv = with_arguments(line, *asking, "-u", options.user, "--", *program_argv)
@@ -88,6 +88,11 @@ def _ends_in_prompt(output: bytes) -> bool:
     """Whether the last line asks for a password, in any wording."""
     line = output[output.rfind(b"\n") + 1 :].removesuffix(b" ")
     return line.endswith(b":") and b"password" in line.lower()
+
+
+def starts_shell(words: Sequence[str]) -> bool:
+    """Whether sudo, with these words on its command line, passes its command to a shell."""
+    return any(re.fullmatch(SHELL_FLAG, word) for word in words)
 
 
 def for_login_shell(argv: Sequence[str]) -> list[str]:
