@@ -94,3 +94,11 @@ def test_deletions_are_listed_at_the_new_target_of_a_link(pyplay, run):
     pyplay.write({"dist/page": "", "other/page": ""})
     (pyplay.root / "current").symlink_to("other")
     assert "*deleting   old" in run("apply site.yml --auto-approve --strict")
+
+
+def test_a_build_excuses_no_deletion_in_a_strict_apply(pyplay, run):
+    write(pyplay, BUILD, ship())
+    assert "'Ship' would also delete: old" in run("apply site.yml --auto-approve --strict -e version=one", 6)
+    assert shipped(pyplay) == ["old"]
+    run("apply site.yml --auto-approve --strict -e version=one")
+    assert shipped(pyplay) == ["one"]

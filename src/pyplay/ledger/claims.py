@@ -6,7 +6,18 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import EXISTS, NO_DIFF, drifted_attributes, groups_of, names_to_watch, watched_groups
-from pyplay.ledger.model import IDENTITY, LAYOUT, SECRET_TEXT, SELECTOR, Claim, Key, LedgerEntry, Ownership, Unreadable
+from pyplay.ledger.model import (
+    IDENTITY,
+    LAYOUT,
+    SECRET_TEXT,
+    SELECTOR,
+    WATCHES,
+    Claim,
+    Key,
+    LedgerEntry,
+    Ownership,
+    Unreadable,
+)
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
@@ -29,6 +40,7 @@ class Report:
     claim: Claim
     resource: Resource
     tainted: bool = False
+    replaces: bool = False  # an apply has made the resource anew, or has reapplied it
     blob: bytes = b""
 
 
@@ -182,7 +194,7 @@ def _updated_claims(entry: LedgerEntry, report: Report, run: str, order: int) ->
     """Return the entry's claims with the reported claim added or updated. The most recent claim comes last."""
     claimant = report.claim.claimant
     old = next((claim for claim in entry.claims if claim.claimant == claimant), None)
-    new = _keep_protection(report.claim, old)
+    new = _keep_watches(_keep_protection(report.claim, old), old)
     if old and not report.resource.changes and old == replace(new, order=old.order, run=old.run):
         return entry.claims
     others = (claim for claim in entry.claims if claim is not old)
@@ -197,6 +209,13 @@ def _keep_protection(claim: Claim, old: Claim | None) -> Claim:
     if old is None or not old.lifecycle.get("prevent_destroy"):
         return claim
     return replace(claim, lifecycle={"prevent_destroy": True, "place": old.lifecycle.get("place"), **claim.lifecycle})
+
+
+def _keep_watches(claim: Claim, old: Claim | None) -> Claim:
+    """Return `claim` with the `WATCHES` of the `old` claim, if its own run could not resolve them."""
+    if claim.lifecycle.get(WATCHES, ()) is not None:
+        return claim
+    return replace(claim, lifecycle={**claim.lifecycle, WATCHES: old.lifecycle.get(WATCHES, []) if old else []})
 
 
 def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:

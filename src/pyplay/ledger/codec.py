@@ -19,6 +19,7 @@ from pyplay.ledger.model import (
     IDENTITY,
     LAYOUT,
     ON_DESTROY,
+    WATCHES,
     ChangeRecord,
     Claim,
     Key,
@@ -139,6 +140,8 @@ class RowCodec:
         if claim.secret:
             sensitive = {name: body.pop(name) for name in _SENSITIVE_FIELDS if name in body}
             body["secret"] = claim.unreadable or self._encrypt(sensitive)
+            if WATCHES in claim.lifecycle:
+                body["lifecycle"] = {WATCHES: []}  # so that `Ledger.watchers` finds the entry
         return body
 
     def _read_claim(self, body: dict[str, Any]) -> Claim:

@@ -47,6 +47,12 @@ ENVIRONMENT = "_environment"
 ON_DESTROY = "on_destroy"
 """The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions, always encrypted."""
 
+WATCHES = "replace_triggered_by"
+"""The key in `Claim.lifecycle` for the address, loop item and attribute of each task that the rule names.
+
+Only a plan can resolve them. Other runs report None, which keeps the recorded ones.
+"""
+
 WORKSPACE = "*"
 """The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""
 
@@ -186,7 +192,7 @@ class LedgerEntry:
         needs: The resources in the same scope that this one depends on.
         claims: The tasks that manage the resource.
         ended: If a prune or destroy has *left* the resource on its host, its last claims. It then has no `claims`.
-        tainted: Whether a change to the resource failed or was interrupted.
+        tainted: Whether a change to the resource failed or was interrupted, or a run has missed its trigger.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.

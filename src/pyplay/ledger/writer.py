@@ -22,6 +22,7 @@ from pyplay.ledger.claims import (
 )
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.documents import update
+from pyplay.ledger.fired_triggers import FiredTriggers
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
@@ -86,11 +87,12 @@ class Writer:
     """Records the reports of one run.
 
     A resource is *tainted* if a change to it failed. If `untaints` is true, a taint from an earlier run is cleared when
-    a task finds the resource in its desired state.
+    a task finds the resource in its desired state. If the run `is_partial`, that must be the resource's first task.
     """
 
-    def __init__(self, ledger: Ledger, run: str, *, untaints: bool = False) -> None:
-        self._ledger, self._run, self._untaints = ledger, run, untaints
+    def __init__(self, ledger: Ledger, run: str, *, untaints: bool = False, is_partial: bool = False) -> None:
+        self._ledger, self._run, self._untaints, self._is_partial = ledger, run, untaints, is_partial
+        self.triggers = FiredTriggers(ledger)
         self._tainters: dict[Key, tuple[str, ...]] = {}  # the task that tainted each resource in this run
         # by scope: the keys with a secret identity, which `Ledger.find` cannot look up
         self._hidden: dict[str, set[Key]] = {}
@@ -161,6 +163,7 @@ class Writer:
     def _apply_report(self, previous: LedgerEntry | None, report: Report, transaction: Transaction) -> LedgerEntry:
         self._order = max(self._order + 1, time.time_ns() // 1000)
         entry, resource = apply_report(previous, report, self._run, self._order), report.resource
+        self.triggers.note(previous, report)
         if previous is not None and previous.tainted and not report.tainted:
             entry = replace(entry, tainted=self._stays_tainted(entry, report))
         elif report.tainted:
@@ -214,10 +217,14 @@ class Writer:
 
         Another task that merely adjusts the resource, for example its mode, does not repair it.
         """
-        claimant, adjusts = report.claim.claimant, report.resource.change in (Change.NONE, Change.UPDATE)
-        if adjusts and self._tainters.get(report.key, claimant) != claimant:
+        if report.resource.change not in (Change.NONE, Change.UPDATE):
+            return False
+        if tainter := self._tainters.get(report.key):  # it has failed in this run, and a retry may have succeeded
+            return tainter != report.claim.claimant or not report.resource.changes
+        if not self._untaints or (entry.run == self._run and not report.resource.changes):
             return True
-        return entry.tainted and not (self._untaints and entry.run != self._run)
+        named = [claim for claim in entry.claims if not claim.implied] or entry.claims
+        return self._is_partial and min(named, key=lambda claim: claim.order).address != report.claim.address
 
     def _read_undo_data(self, digest: str, transaction: Transaction) -> dict[str, Any]:
         if digest in transaction.blobs:

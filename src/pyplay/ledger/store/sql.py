@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
-from pyplay.ledger.model import WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
+from pyplay.ledger.model import WATCHES, WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
 from pyplay.ledger.receipts import recorded_calls, valid_receipts
 from pyplay.ledger.store.schema import raise_version
 from pyplay.ledger.store.sqlite import Sqlite
@@ -87,6 +87,11 @@ class Ledger:
         patterns = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # encryption may hide the rule
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
         return _decode(self.codec, self._select(_COLUMNS, "entries", condition, scope, *patterns))
+
+    def watchers(self) -> list[LedgerEntry]:
+        """Return the entries of all scopes whose tasks have `replace_triggered_by`, and perhaps some others."""
+        rows = self._select(_COLUMNS, "entries", "AND body LIKE ?", f'%"{WATCHES}":[%')
+        return list(_decode(self.codec, rows).values())
 
     def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
         """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""

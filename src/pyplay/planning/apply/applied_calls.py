@@ -2,7 +2,7 @@
 
 The plan may say that a `copy` takes `/etc/motd` from content A to B. The host looks before it writes. If it finds C, it
 changes nothing and reports a *contradiction*, which stops the host. Most items make one call, but copying a tree makes
-one for each path. A call that the plan does not have is sent without a comparison.
+one for each path. A call that the plan does not have is sent without a comparison, but see `unlisted_removals`.
 """
 
 from __future__ import annotations
@@ -58,6 +58,8 @@ class AppliedCalls:
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make a call and record it, unless it went as planned and the ledger already has its step."""
         finding = await self._recorder.send(call, self._examine)
+        if self._checks.removals:
+            self._checks.removals.note(self._recorder, call, finding)
         step, ledger_view = self.step, self._recorder.ledger_view
         if step and ledger_view and finding.is_as_approved and self.is_in_ledger is None:
             host = str.__str__(self._item.host)
@@ -88,6 +90,7 @@ class AppliedCalls:
         if approved and self.step:
             await self._intents.announce_planned(call, self.step, approved, self._planned_calls.values())
         else:
+            await self._refuse_unlisted_removal(call)
             await self._intents.announce_unplanned(call)
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
         terms = Terms(
@@ -110,6 +113,13 @@ class AppliedCalls:
             self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    async def _refuse_unlisted_removal(self, call: RemoteCall) -> None:
+        if (removals := self._checks.removals) is None:
+            return
+        if objection := await removals.objection(self._recorder, call, hides_values=self._checks.hides_values()):
+            self._halt = contradiction([objection])
+            raise self._halt
 
     def _may_find_other_lines(self, planned: Call) -> bool:
         """Whether the call only has to leave its lines as they are, in a file that an earlier command may have edited.

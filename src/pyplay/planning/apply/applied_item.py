@@ -35,6 +35,7 @@ from pyplay.planning.model import traits
 from pyplay.planning.model.removals import Status
 from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
+from pyplay.planning.predict.read_only_tasks import is_declared
 from pyplay.planning.record.item_recorder import ItemRecorder, contacts_host
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.call_status import CallState
@@ -163,6 +164,8 @@ class AppliedItem:
         self._attempted = True
         step = None if is_retry or not contacts_host(call.task) else self._find_planned_step(call.args)
         if step is None:
+            if self._apply_options.strict and contacts_host(call.task) and self._is_on_added_host():
+                await self._refuse_change(call)
             return await proceed(call)
         if step.replacement or step.lifecycle:
             step = await self._remove_replaced(step)
@@ -188,6 +191,25 @@ class AppliedItem:
         self._reference = step
         self._calls.expect(step)
         return await proceed(call)
+
+    def _is_on_added_host(self) -> bool:
+        """Whether the item has no step because the plan could not know that its host is in the play."""
+        item = self._item
+        is_added = self._approvals.allows_unplanned(item.host, item.play.address)
+        return is_added and not self._approvals.candidates(item.host, item.task.address, self._recorder.position)
+
+    async def _refuse_change(self, call: ActionCall) -> None:
+        """Raise HaltError unless the action only reads, or its check mode shows that it has nothing to change."""
+        action = traits_of(call.task.resolved_action)
+        if call.check_mode or action.waits or traits.is_read(call.task):
+            return
+        if is_declared(call.task, self._item.context.settings):
+            return
+        if action.may_manage and self._item.context.names.action_plugin(call.task) is None:
+            answer = await self._in_check_mode(call)
+            if not any(answer.get(status) for status in ("changed", "failed", "skipped")):
+                return
+        raise contradiction(["the plan did not know that this host is in the play, so --strict allows no change on it"])
 
     def _answer_from_plan(self, step: Step) -> Result:
         """Return the planned result without asking the host, and record the planned calls as if they were made."""
@@ -269,8 +291,7 @@ class AppliedItem:
             raise HaltError(make_result(f"The host is skipped because it is {status} in the plan."))
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
-        may_run_unplanned = not steps and self._approvals.allows_unplanned(self._item.host, self._item.play.address)
-        if self._exemption.granted or may_run_unplanned:  # it follows from something that the plan could not know
+        if self._exemption.granted or self._is_on_added_host():  # it follows from what the plan could not know
             return None
         if not steps:
             causes = self._checks.causes(volatile=True)

@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from pyplay.contract.messages import TaskResult
+    from pyplay.planning.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.model.approvals import Approvals
@@ -65,6 +66,7 @@ class AppliedTask(TaskHooks):
         *,
         exemption: PlanExemption,
         action_run: TaskRunFactory | None,
+        removals: RemovalCheck | None,
     ) -> None:
         self._run, self._recorder, self._action_run = run, TaskRecorder(run, ledger_view), action_run
         store: Store | None = getattr(run.context.variables, "store", None)  # a trigger's action has none
@@ -74,7 +76,7 @@ class AppliedTask(TaskHooks):
         run.base = exemption.watching(run.base)
         run.base = trail.watching(run.base) if trail else run.base
         # Each item whose result differs from the plan's adds it to `rereads`.
-        self._checks = TaskChecks(run, approvals, options, exemption, trail, rereads={})
+        self._checks = TaskChecks(run, approvals, options, exemption, trail, rereads={}, removals=removals)
         self._deviations = DeviationCheck(run, trail, approvals) if trail else None
 
     async def run(self) -> TaskResult:

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.contract.messages import TaskResult
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.context import Observer
+from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.changed_reads import ReadTrail, explanation, flipped, source_of
 from pyplay.planning.apply.first_check import FirstCheck
@@ -26,6 +27,7 @@ from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.apply.unshown_changes import unshown_changes
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
+from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Verdict
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.trigger_history import TriggerHistory
@@ -93,6 +95,7 @@ class Applier(Observer):
         self.unplanned = UnplannedTasks(plan)
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
+        self.reached_watchers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
 
         # For the summary.
         self.changes: Counter[Change] = Counter()
@@ -202,6 +205,9 @@ class Applier(Observer):
             self.contradicted[result.host] = result
         if self.replacing is not None:
             self.replacing.result_received(task, result)
+        for step in steps_of(result):
+            if step.lifecycle.get(WATCHES) and step.verdict is not Verdict.FAILURE:
+                self.reached_watchers.update(key_of(result.host, step, resource) for resource in step.managed)
         self._note_unshown_changes(task, result)
         self._count_steps(task, result)
 

@@ -17,6 +17,7 @@ from pyplay.contract.comparison import ComparisonRound
 from pyplay.contract.uncertainty import OpenEndedRound
 from pyplay.planning.apply.applied_task import AppliedTask
 from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
+from pyplay.planning.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.record.task_recorder import RecordedTask
@@ -52,6 +53,10 @@ class ApplyMode(RunMode):
     @cached_property
     def _approvals(self) -> Approvals:
         return Approvals(self._plan)
+
+    @cached_property
+    def _removals(self) -> RemovalCheck | None:
+        return RemovalCheck(self._approvals) if self._options.strict else None
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the plan's result of `call`. If it has none, compare a fresh one with what it has assumed."""
@@ -115,6 +120,7 @@ class ApplyMode(RunMode):
             self._options,
             exemption=exemption,
             action_run=action_run,
+            removals=self._removals,
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:

@@ -87,6 +87,7 @@ def apply_plan(
             # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
             # handlers, so those must be saved before it is closed.
             recording.recorder.before_closing = progress.write
+            recording.recorder.is_partial = bool(restricting_option(project))
             # If a loop stops early, the recorder must know which items have not started, since they may have intents.
             recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
 
@@ -111,6 +112,8 @@ def apply_plan(
         except (AuthorError, KeyboardInterrupt):  # such as a wrong vault password, or Ctrl-C while the workers start
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
+            elif recording is not None:
+                recording.recorder.taint_watchers(applier.reached_watchers)
             raise
 
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
@@ -129,6 +132,8 @@ def apply_plan(
         are_removals_due = code == 0
         if recording is not None:
             code = _run_removals(project, console, playbooks, recording, applier, code=code)
+            # This comes last, because a removal refuses an entry that has changed since the plan.
+            recording.recorder.taint_watchers(applier.reached_watchers)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code

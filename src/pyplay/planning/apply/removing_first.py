@@ -10,6 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.ledger.model import WATCHES
 from pyplay.planning.calls.direct_mode import DirectAccess
 from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
@@ -26,6 +27,8 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
     replacement, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
     if SPREAD_FROM in step.lifecycle:  # the task has `create_before_destroy` only because another task has it
         recorder.rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
+    if WATCHES in step.lifecycle:
+        recorder.rules[WATCHES] = step.lifecycle[WATCHES]
     if replacement is None or ledger_view is None or recorder.is_check_mode:
         return None
     is_same_address = step.address == item.task.address

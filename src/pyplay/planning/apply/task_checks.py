@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.planning.apply.rereads import Reread
+    from pyplay.planning.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.model.approvals import Approvals
     from pyplay.tasks.task_run import TaskRun
@@ -55,6 +56,7 @@ class TaskChecks:
         exemption: Says whether the task may run unchecked, because it follows from what the plan could not know.
         trail: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
+        removals: Under `strict`, stops the removals that the plan has not listed.
     """
 
     run: TaskRun
@@ -63,6 +65,7 @@ class TaskChecks:
     exemption: PlanExemption
     trail: ReadTrail | None
     rereads: dict[int, Reread]
+    removals: RemovalCheck | None
 
     def hides_values(self) -> bool:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""

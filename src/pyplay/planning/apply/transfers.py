@@ -47,7 +47,7 @@ def transfer_differences(step: Step, now: Transfer, *, is_exact: bool) -> list[s
     """Return lines that say how `now` differs from `step`. If it `is_exact`, earlier tasks on the host excuse none."""
     planned = step.transfer
     if planned is None or not planned.is_source_final:
-        return []
+        return _lines(step, {"also delete": unlisted_deletions(now, planned)}) if is_exact else []
     edited = [name for name in filter(_is_compared, now.sent) if planned.sent.get(name) not in (None, now.sent[name])]
     findings = {"send what has been edited since the plan": edited}
     if is_exact or planned.is_dest_final:

@@ -25,7 +25,7 @@ from pyplay.contract.values import author_failure
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.machines import may_use
-from pyplay.ledger.model import ON_DESTROY, Key, LedgerEntry
+from pyplay.ledger.model import ON_DESTROY, WATCHES, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.calls.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.planning.lifecycle import ignoring, triggers
@@ -191,13 +191,15 @@ class ItemRules:
                 evaluated[name] = _evaluate_flag(templar, name, raw_value)
         if rules.prevent_destroy is not None:
             evaluated["place"] = str(rules.places["prevent_destroy"])  # a refusal says where the rule was set
+        if rules.replace_triggered_by is not None:
+            evaluated.setdefault(WATCHES, None)
         for name in (*FLAGS, TRIGGERED_BY):
             if name in rules.places and (requirement := self._unmet_requirement(name)):
                 message = f"'{name}' has no effect without {requirement}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 hint = "use `pyplay apply`"
-                if name == TRIGGERED_BY:  # the apply will find the watched task unchanged
-                    hint += ", with --replace if a task that it names has reported a change in this run"
+                if name == TRIGGERED_BY:  # not every change of a plain run leaves a trace
+                    hint += ", with --replace if its plan lacks a replacement that this run has made due"
                 templar.notices.append(replace(warning, help=hint))
         if rules.ignore_changes is not None:
             evaluated["ignore_changes"] = ignoring.ignored_options(templar, self._item.task, rules)

@@ -23,7 +23,7 @@ from pyplay.templating.unknowns.value import unknown_in
 if TYPE_CHECKING:
     from pyplay.graph.lineage import Lineage
     from pyplay.planning.record.rule_records import RuleRecords
-    from pyplay.playbook.model import Play, Task
+    from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 
 
@@ -35,16 +35,15 @@ class _Cause(NamedTuple):
     sure: bool
 
 
-def triggered_replacement(
-    templar: Templar, task: Task, play: Play, host: str, records: RuleRecords
-) -> Replacement | None:
+def triggered_replacement(watches: dict[Watch, str], task: Task, host: str, records: RuleRecords) -> Replacement | None:
     """Return the replacement that the tasks planned so far trigger, or may trigger. Return None if there is none.
 
     Creating a resource triggers nothing, unless it takes the place of a resource that the ledger records.
     Raises AuthorError.
     """
-    watches = _watches(templar, task, records.lineage(play), play.basedir)
     _check_attributes(watches, task, host, records)
+    if fired := [name for watch, name in watches.items() if records.has_fired_elsewhere(host, watch)]:
+        return Replacement(forced=True, notes=(f"triggered by {', '.join(fired)}, changed since the last apply",))
     causes: list[_Cause] = []
     for watch, name in watches.items():
         for event in records.history.events(host, watch):
@@ -75,7 +74,7 @@ def _check_attributes(watches: dict[Watch, str], task: Task, host: str, records:
             raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=hint)
 
 
-def _watches(templar: Templar, task: Task, lineage: Lineage, directory: str) -> dict[Watch, str]:
+def watches_of(templar: Templar, task: Task, lineage: Lineage, directory: str) -> dict[Watch, str]:
     """Return the tasks that `replace_triggered_by` of `task` names, each with its display name. Raises AuthorError."""
     origin = task.lifecycle.places[TRIGGERED_BY]
     value = templar.resolve(task.lifecycle.replace_triggered_by)

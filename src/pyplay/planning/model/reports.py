@@ -46,6 +46,7 @@ def reports_of(
     `stack` names the playbook's share of the ledger, and `sources` identifies the inventory. Without `with_blobs`, the
     reports have only the digest of the arguments, and not their stored form.
     """
+    replaced = step.replacement.resources | step.replacement.reapplied if step.replacement else ()
     for call in step.calls:
         managed = [resource for resource in call.resources if resource.change is not Change.READ]
         if not managed:
@@ -85,7 +86,8 @@ def reports_of(
                 "secret": step.secret or (resource.implied and has_secret_source),
             }
             claim = _claim(stack, host, step, call, fields)
-            yield Report(key=key_of(host, step, resource), claim=claim, resource=resource, tainted=tainted, blob=blob)
+            key, replaces = key_of(host, step, resource), resource.id in replaced
+            yield Report(key=key, claim=claim, resource=resource, tainted=tainted, replaces=replaces, blob=blob)
 
 
 def planned_reports(basis: Basis, host: str, step: Step, codec: RowCodec, sources: str = "") -> Iterator[Report]:

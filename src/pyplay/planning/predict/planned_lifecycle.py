@@ -16,12 +16,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.calls.secrecy import holds_secret
 from pyplay.planning.lifecycle.item import ItemRules
 from pyplay.planning.model.forecast import OPAQUE
 from pyplay.planning.model.replacements import CREATE_FIRST, Replacement
 from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.record.claiming import ABSENT_STATES
 from pyplay.planning.record.item_recorder import contacts_host
@@ -74,11 +76,18 @@ class PlannedLifecycle:
         item, ledger_view = self._item, self._recorder.ledger_view
         if item.task.lifecycle and item.task.lifecycle.replace_triggered_by is not None and ledger_view is not None:
             # Imported late, because it loads all of `pyplay.graph`.
-            from pyplay.planning.lifecycle.watching import triggered_replacement  # noqa: PLC0415
+            from pyplay.planning.lifecycle.watching import triggered_replacement, watches_of  # noqa: PLC0415
 
-            self._triggered = await item.context.evaluator.run(
-                triggered_replacement, item.templar(), self._task, item.play, item.host, ledger_view.lifecycle
+            evaluate, records, secrets = (
+                item.context.evaluator.run,
+                ledger_view.lifecycle,
+                item.base.environment.secrets,
             )
+            lineage = records.lineage(item.play)
+            watches = await evaluate(watches_of, item.templar(), self._task, lineage, item.play.basedir)
+            stored = (to_stored(list(watch)) for watch in watches)
+            self._recorder.rules[WATCHES] = [watch for watch in stored if not holds_secret(watch, secrets)]
+            self._triggered = await evaluate(triggered_replacement, watches, self._task, item.host, records)
             self._rules.is_renewed = bool(self._triggered and self._triggered.sure)
         return await proceed(attempts)
 

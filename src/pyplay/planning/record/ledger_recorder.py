@@ -31,7 +31,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
 
     from pyplay.contract.executor import StoppedTask
     from pyplay.contract.messages import Round, TaskResult
@@ -103,6 +103,7 @@ class LedgerRecorder(MachineTracker):
         seen: The number of tasks that ran, by host.
         changed: The number of resources that were changed.
         reported: The keys of all resources that were reported.
+        is_partial: Whether an apply has an option such as `--tags`.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
         before_closing: Called before intents are closed. Until then, they stand for their tasks' pending handlers.
         items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
@@ -137,6 +138,7 @@ class LedgerRecorder(MachineTracker):
         self.seen: Counter[str] = Counter()
         self.changed = 0
         self.reported: set[Key] = set()
+        self.is_partial = False
         self.on_waking: Callable[[], None] = lambda: None
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
@@ -155,7 +157,12 @@ class LedgerRecorder(MachineTracker):
         from pyplay.ledger.writer import Writer  # noqa: PLC0415
 
         is_apply = self._locks is not None
-        return Writer(self._ledger, self._run, untaints=is_apply)
+        return Writer(self._ledger, self._run, untaints=is_apply, is_partial=self.is_partial)
+
+    def taint_watchers(self, decided: Collection[Key] = ()) -> None:
+        """Taint the resources whose triggers this run has fired, but has not `decided` about. Raises LedgerError."""
+        if self.reported:
+            update(self._ledger, partial(self._writer.triggers.tainting_batch, decided))
 
     def result_received(self, result: TaskResult) -> None:
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""

@@ -71,7 +71,7 @@ class LedgerView:
         """The ledger entries and task history that lifecycle rules need."""
         from pyplay.planning.record import rule_records  # noqa: PLC0415  # rarely needed in plain runs
 
-        return rule_records.RuleRecords(self.ledger, self.stack)
+        return rule_records.RuleRecords(self.ledger, self.stack, is_planning=not self.records)
 
     @cached_property
     def ids(self) -> RecordedIds:

@@ -166,6 +166,7 @@ def run_recorded(
         code = run_playbooks(
             project, console, playbooks, zygote, mode=mode, observing=partial(_observing, recording), **options
         )
+        recording.recorder.taint_watchers()
         recording.end(wants_all=True)
         review_machines(project, recording.recorder.earlier_machines or {}, recording.recorder.machines)
         return code

@@ -14,9 +14,12 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.claims import by_claimant
-from pyplay.planning.model.reports import key_of
+from pyplay.ledger.fired_triggers import changed_elsewhere
+from pyplay.ledger.model import WATCHES
+from pyplay.planning.model.reports import key_of, reports_of
 from pyplay.planning.record.protection import RULE, Protections
 from pyplay.planning.record.trigger_history import TriggerHistory
+from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -24,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.graph.lineage import Lineage
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.model.replacements import Watch
     from pyplay.planning.model.steps import Step
     from pyplay.playbook.model import Play, Task
 
@@ -34,8 +38,9 @@ class RuleRecords:
     `stack` is the ledger's name for the current playbook.
     """
 
-    def __init__(self, ledger: Ledger, stack: str) -> None:
-        self._ledger, self._stack = ledger, stack
+    def __init__(self, ledger: Ledger, stack: str, *, is_planning: bool = False) -> None:
+        self._ledger, self._stack, self._is_planning = ledger, stack, is_planning
+        self._watched_steps: dict[tuple[str, str], list[Step]] = {}  # by host and address
         self.history = TriggerHistory()
         self._started: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, as an ordered set
         self._lineages: dict[int, Lineage] = {}  # by play id
@@ -74,12 +79,29 @@ class RuleRecords:
         """Record the steps of a task."""
         self.history.add(host, steps)
         for step in steps:
+            if self._is_planning and step.calls and (host, step.address) in self._watched_tasks:
+                self._watched_steps.setdefault((host, step.address), []).append(step)
             if RULE not in step.lifecycle:
                 continue
             for resource in step.managed:
                 key = key_of(host, step, resource)
                 self._applied_rules[key.scope].setdefault(key, []).append(step.lifecycle)
                 self._protections.pop(key.scope, None)  # they are worked out again with the new rule
+
+    @cached_property
+    def _watched_tasks(self) -> set[tuple[str, str]]:
+        """The host and address of each task that a recorded `replace_triggered_by` names."""
+        claims = (claim for entry in self._ledger.watchers() for claim in entry.claims if claim.stack == self._stack)
+        return {(claim.host, address) for claim in claims for address, *_ in claim.lifecycle.get(WATCHES) or ()}
+
+    def has_fired_elsewhere(self, host: str, watch: Watch) -> bool:
+        """Whether a run that the ledger has not recorded has already made a change that `watch` waits for."""
+        steps = self._watched_steps.get((host, watch.address), ())
+        changed: set[str] = set()
+        for step in (step for step in steps if watch.key in ("", step.key)):
+            for report in reports_of(self._stack, host, step, self._ledger.codec, with_blobs=False):
+                changed |= changed_elsewhere(self.entries(report.key.scope).get(report.key), report)
+        return watch.attribute in changed if watch.attribute else bool(changed)
 
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[LedgerEntry]:
         """Return the entries of the existing resources that the task at `address` manages.

@@ -1,0 +1,98 @@
+"""Taint the resources whose `replace_triggered_by` has fired in a run that could not replace them.
+
+`apply --tags schema` changes the watched task, and never reaches the *watcher*. The next plan would find the watched
+task unchanged. So the watcher's claim records its `WATCHES`, and each run ends by comparing them with its changes.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.model import WATCHES, Transaction
+from pyplay.ledger.resources.model import Change
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+
+
+def changed_elsewhere(entry: LedgerEntry | None, report: Report) -> set[str]:
+    """Return the attributes that are already as the task of `report` wants them, but not as it has last applied them.
+
+    That is the trace of a run without the ledger. An attribute that another task manages, too, proves nothing.
+    """
+    claim, before, after = report.claim, report.resource.before, report.resource.after
+    if entry is None or before is None or after is None:
+        return set()
+    own = {name for each in entry.claims if each.claimant == claim.claimant for name in each.watched}
+    others = (each for each in entry.claims if (each.address, each.item) != (claim.address, claim.item))
+    own.difference_update(name for each in others for name in each.watched)
+    names = own.intersection(claim.watched, drifted_attributes(entry, before))
+    return {name for name in names if before[name] == after.get(name)}
+
+
+class _Change(NamedTuple):
+    """What a loop item has changed in a scope. It `is_new` if it has created a resource that it had no claim on."""
+
+    item: str
+    scope: str
+    attributes: frozenset[str]
+    is_new: bool
+
+
+class FiredTriggers:
+    """Collects the changes of one run."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger = ledger
+        self._changes: defaultdict[tuple[str, str, str], set[_Change]] = defaultdict(set)  # by stack, host and address
+        self._made: set[Key] = set()
+
+    def note(self, previous: LedgerEntry | None, report: Report) -> None:
+        """Note what `report` changes in the entry `previous`."""
+        claim, resource = report.claim, report.resource
+        if claim.implied:
+            return
+        attributes = changed_elsewhere(previous, report)
+        if not (attributes or resource.changes or report.replaces):
+            return
+        before, after = resource.before or {}, resource.after or {}
+        attributes.update(name for name in after or before if before.get(name) != after.get(name))
+        creates = resource.change is Change.CREATE
+        if creates or report.replaces:
+            self._made.add(report.key)
+        was_claimed = previous is not None and any(each.claimant == claim.claimant for each in previous.claims)
+        is_new = creates and not was_claimed and not report.replaces
+        change = _Change(claim.item, report.key.scope, frozenset(attributes), is_new)
+        self._changes[claim.stack, claim.host, claim.address].add(change)
+
+    def tainting_batch(self, decided: Collection[Key]) -> Transaction:
+        """Return the write that taints the watchers of the changes, but for those that an apply has `decided` about."""
+        transaction = Transaction()
+        for entry in self._ledger.watchers() if self._changes else ():
+            is_old = entry.attributes is not None and entry.key not in self._made
+            if is_old and not entry.tainted and entry.key not in decided and any(map(self._fires, entry.claims)):
+                transaction.put.append(replace(entry, tainted=True))
+        return transaction
+
+    def _fires(self, watcher: Claim) -> bool:
+        if watcher.implied:
+            return False
+        for address, item, attribute in watcher.lifecycle.get(WATCHES) or ():
+            task = watcher.stack, watcher.host, address
+            for change in self._changes.get(task, ()):
+                matches = item in ("", change.item) and attribute in ("", *change.attributes)
+                if matches and (not change.is_new or self._had_resources((*task, change.item), change.scope)):
+                    return True
+        return False
+
+    def _had_resources(self, claimant: tuple[str, ...], scope: str) -> bool:
+        """Whether `claimant` managed something before this run. Its very first resource triggers nothing."""
+        older = (entry for key, entry in self._ledger.entries(scope).items() if key not in self._made)
+        return any(claim.claimant == claimant and not claim.implied for entry in older for claim in entry.claims)
