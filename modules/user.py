@@ -270,11 +270,9 @@ def group_change(account):
     """Return the keys for `change_user` that update the supplementary groups, or {} if they are correct."""
     if account.args["groups"] is None:
         return {}
-    current = set(accounts.groups_of(account.name, account.entry.pw_gid, account.args["local"]))
+    # The primary group counts like any other: /etc/group may list the user there, or not.
+    current = {group.gr_name for group in accounts.all_groups(account.args["local"]) if account.name in group.gr_mem}
     wanted, append = account.wanted_groups(), account.args["append"]
-    primary = accounts.find_group(account.entry.pw_gid, account.args["local"])
-    if primary is not None:
-        wanted.discard(primary.gr_name)
     missing, surplus = wanted - current, set() if append else current - wanted
     if not missing and not surplus:
         return {}

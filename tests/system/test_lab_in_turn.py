@@ -37,3 +37,18 @@ def test_each_change_is_listed_once_and_a_refresh_is_no_work(lab):
     assert (applied.code, "not shown" in applied.out) == (0, False)
     assert lab.pyplay("plan", *words, "--detailed-exitcode").code == 0
     lab("reset", HOST)
+
+
+def test_groups_may_name_the_primary_group(lab):
+    lab("reset", HOST)
+    task = "{user: {name: ann, group: www-data, groups: '{{ names }}'}}"
+    lab.write("site.yml", f"- {{hosts: all, become: true, gather_facts: false, tasks: [{task}]}}")
+    inventory = lab.inventory(hosts=HOST)
+    for names, is_listed in (("audio", False), ("audio,www-data", True), ("audio", False)):
+        words = "site.yml", "-i", inventory, "-e", f"names={names}"
+        applied = lab.pyplay("apply", *words, "--auto-approve")
+        assert (applied.code, lab.pyplay("plan", *words, "--detailed-exitcode").code) == (0, 0), applied.out
+        assert (
+            ":ann" in lab.pyplay("all", "-i", inventory, "-m", "command", "-a", "getent group www-data").out
+        ) is is_listed
+    lab("reset", HOST)
