@@ -93,3 +93,22 @@ def test_text_that_is_staged_in_a_temporary_file_is_shown(pyplay):
     install = {"copy": {"src": "{{ made.path }}", "dest": OLD, "remote_src": True}}
     assert "content: staged" in planned(pyplay, *stage, install)
     assert "staged" not in planned(pyplay, *stage, copy(NEW)).replace(str(pyplay.root), "")
+
+
+def test_a_third_party_module_may_need_what_an_earlier_task_makes(pyplay):
+    module = """
+        import os
+        from ansible.module_utils.basic import AnsibleModule
+        module = AnsibleModule({"path": {}}, supports_check_mode=True)
+        if not os.path.isdir(os.path.dirname(module.params["path"])):
+            module.fail_json(msg="no such directory")
+        if not module.check_mode:
+            key = open(module.params["path"], "w")
+            key.write("key")
+        module.exit_json(changed=True)
+    """
+    pyplay.write({"library/key.py": module, "resources.yml": "pyplay_resources: {key: {kind: path, file: path}}"})
+    key = {"key": {"path": "{{ playbook_dir }}/tls/key"}}
+    assert "No plan was made" in planned(pyplay, key)
+    assert "1 undecided" in planned(pyplay, file("tls", state="directory"), key)
+    assert (pyplay("apply", *WORDS, "--auto-approve").code, (pyplay.root / "tls/key").read_text()) == (0, "key")

@@ -22,6 +22,7 @@ from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped, is_reloading_handler
 from pyplay.planning.model.values import to_stored
+from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import ResultView, is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.predictions import LACKS, PossibleObjects
@@ -74,6 +75,10 @@ def judge(
     if read_only or (is_read(task) and not answer.get("skipped")):
         return Judgement(Verdict.READ, cause)
     if answer.get("failed") and not cause:
+        # A third party's module does not say what it lacks for its file, such as the directory or a key.
+        writes_file = any(resource.writes for resource in managed)
+        if forecast.first and writes_file and traits_of(task.resolved_action).is_third_party:
+            return Judgement(Verdict.UNDECIDED, forecast.first)
         return Judgement(Verdict.FAILURE, problem=str(answer.get("msg")))
     # Check mode succeeds without some things that the real call needs, such as the owner of a file.
     if not answer.get("failed") and (needed := _unmet_need(managed, forecast)) is not None:

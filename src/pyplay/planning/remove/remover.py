@@ -145,7 +145,7 @@ class Remover:
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped."""
         names = ", ".join(sorted(self.unknown_hosts)[:5]) + (" …" if len(self.unknown_hosts) > 5 else "")
-        hint = "To revert the changes on such a host, run `pyplay destroy` with `-i NAME, --limit NAME`."
+        hint = "Check -i. `undo` and `destroy` reach a host that has left the inventory with `-i NAME, --limit NAME`."
         return (f"Skipped because they are in the ledger but not in the inventory: {names}.", hint) if names else ()
 
     @cached_property
