@@ -85,3 +85,12 @@ def test_a_trace_waits_for_a_call_that_can_see_it(home) -> None:
 def test_a_profile_that_exports_another_shell_does_not_get_it_started(monkeypatch) -> None:
     monkeypatch.setenv("SHELL", "/opt/other")
     assert own_shell(become=False) == pwd.getpwuid(os.getuid()).pw_shell
+
+
+def test_a_file_that_no_trace_shows_is_noticed_after_a_change(home) -> None:
+    (home / "bash").write_text('#!/bin/bash\nshift; exec /bin/bash --norc -xc "export VALUE=\\$(<~/data/value); $1"\n')
+    (home / "bash").chmod(0o755)
+    login = Login(become=False, shell=str(home / "bash"), profile=False)
+    assert not login.has_changed(0)
+    (home / "data/value").write_text("2")
+    assert login.has_changed(1)

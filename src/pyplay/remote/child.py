@@ -27,6 +27,7 @@ from pyplay.remote.module_utils import json_text
 JSON_ARGS = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 CHANNEL = "pyplay.remote.module_utils.channel"
 API = "pyplay.remote.module_utils.module"
+MODULE_GLOBALS = []  # those of the module that this child has run
 WRAPPER = "pyplay.remote.module_utils.examining.wrapper"
 
 
@@ -132,6 +133,9 @@ def exit_child(status):
             sys.modules["threading"]._shutdown()  # noqa: SLF001  # as the interpreter does at exit
         if "atexit" in sys.modules:
             sys.modules["atexit"]._run_exitfuncs()  # noqa: SLF001  # as the interpreter does at exit
+        for names in MODULE_GLOBALS:  # this closes the files that the module has left open
+            for name in reversed(list(names)):
+                names.pop(name, None)
         sys.stdout.flush()
         sys.stderr.flush()
         terminal.release()
@@ -196,6 +200,7 @@ def run_python(runner, call, module, pipes):
     else:
         sys.stdin = io.TextIOWrapper(io.BytesIO(arguments), "utf-8")
     main = sys.modules["__main__"] = new_main("__main__", module, sources)
+    MODULE_GLOBALS.append(vars(main))
     if module.package:
         __import__(module.package)
         main.__package__ = module.package

@@ -66,8 +66,8 @@ STARTUP_FILES = (
 )
 PROFILES = ("/etc/profile", "/etc/zsh/zprofile", "~/.profile", "~/.bash_profile", "~/.bash_login", "~/.zprofile")
 TRACING_SHELLS = ("sh", "bash", "dash", "ash", "ksh", "mksh", "zsh")
-# Commands that read nothing but their arguments, which the trace shows.
-TRANSPARENT_COMMANDS = ("[", "[[", "test", "case", "for", "return", "export", "unset", "umask", ".", "source", ":")
+# With these, start-up files find that the shell is not interactive, and leave.
+GUARD_COMMANDS = ("[", "[[", "test", "case", "return")
 # What a shell gets from sshd or sudo. The rest of the Runner's environment may be the work of start-up files.
 GIVEN_VARIABLES = ("HOME", "USER", "LOGNAME", "SHELL", "PATH", "LANG", "LC_", "SSH_", "SUDO_", "XDG_")
 TRACE_SECONDS = 30
@@ -256,9 +256,10 @@ def commands_in(trace: list) -> list:
 
 
 def is_transparent(trace: list) -> bool:
-    """Whether a trace shows all that the shell has read. It does not if a program has run."""
+    """Whether the start-up files do nothing. Even an assignment may read a file that the trace does not show."""
     commands = commands_in(trace)
-    return bool(commands) and all(words[0] in TRANSPARENT_COMMANDS or "=" in words[0] for words in commands)
+    is_whole = commands[-2:] == [["export", "-p"], ["umask"]]
+    return is_whole and all(words[0] in GUARD_COMMANDS and "/" not in "".join(words) for words in commands[:-2])
 
 
 def paths_in(trace: list) -> set:

@@ -20,7 +20,7 @@ from pyplay.remote.bootstrap import BOOTSTRAP, TOO_OLD
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
 CANDIDATES = (
     "/usr/bin/python3",
@@ -33,6 +33,7 @@ LAST_RESORT = "/usr/bin/python3"
 
 _FLAGS = "-I -S -Xutf8 -c"  # file names and arguments are UTF-8 under any locale
 _SHELL_SAFE = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
+_SHIM_VARIABLES = ("PYENV_VERSION", "ASDF_PYTHON_VERSION", "MISE_PYTHON_VERSION")
 AUTOMATIC = frozenset({"", "auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
 
 _PROCESS_LIMIT = re.compile(
@@ -96,6 +97,17 @@ def interpreter_command(interpreter: str | None, marker: str, candidates: Sequen
     words = f"{quoted_path(program)} {shlex.join(arguments)}"
     line = f'test -f {path} && exec {path} {_FLAGS} "$0" "$1"; exec {words} {_FLAGS} "$0" "$1"'
     return ["/bin/sh", "-c", line, BOOTSTRAP, marker]
+
+
+def under_environment(interpreter: str | None, environment: Mapping[str, str]) -> str | None:
+    """Return `interpreter` as a command line that has those variables of a task which choose its Python."""
+    if interpreter is None or is_automatic(interpreter):
+        return interpreter
+    program = interpreter.split()[0]
+    is_searched = "/" not in program or program.endswith("/env")
+    names = environment.keys() & {*_SHIM_VARIABLES, *(["PATH"] if is_searched else [])}
+    exports = " ".join(f"{name}={shlex.quote(environment[name])}" for name in sorted(names))
+    return shlex.join(["/bin/sh", "-c", f'export {exports}; exec {interpreter} "$@"', "sh"]) if names else interpreter
 
 
 def _with_last_resort(candidates: Sequence[str]) -> list[str]:

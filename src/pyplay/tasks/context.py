@@ -101,7 +101,7 @@ class TaskContext:
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)
     value_check_cache: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
-    changes: dict[str, int] = field(default_factory=dict[str, int])  # how many items have changed each host
+    changes: dict[str, int] = field(default_factory=dict[str, int])  # grows with each change to a host
     quotas: dict[str, Quota] = field(default_factory=dict[str, Quota])  # by host; see `quota_of`
     # by host and task id, for each running task, what returns `StoppedTask.begun`
     items_begun: dict[tuple[str, int], Callable[[], int]] = field(

@@ -94,7 +94,12 @@ class DestinationResolver:
         for text in (login.password, login.passphrase, login.private_key, become_password):
             if text and text not in secrets:
                 secrets.add(text)
-        return destination, environment_of(request.templar, request.task)
+        if environment := environment_of(request.templar, request.task):
+            from pyplay.shipping.interpreter import under_environment  # noqa: PLC0415
+
+            if (interpreter := under_environment(destination.interpreter, environment)) != destination.interpreter:
+                destination = replace(destination, interpreter=interpreter)
+        return destination, environment
 
 
 def _open_files_limit(templar: Templar, default: int) -> int:

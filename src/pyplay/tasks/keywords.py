@@ -234,7 +234,7 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
                 templar.notices.append(Diagnostic("environment", message, origin, severity=Severity.WARNING))
                 continue
             pairs = cast("Mapping[object, object]", entry).items()
-            variables.update((str(name), str(text)) for name, text in pairs if text is not OMIT and text is not None)
+            variables.update((str(name), str(text)) for name, text in pairs if text is not OMIT)
     return variables
 
 

@@ -153,8 +153,7 @@ class TaskRemote:
                 if module.shebang_program
                 else None
             )
-            background = self._request.background if main else None
-            job = background.job() if background is not None else None
+            job = self._request.background.job() if main and self._request.background is not None else None
             if job is not None:
                 self._access.job_facts[job.jid] = fact_rule(self._request, self._access, name, module, args)
                 self._access.calls.note_job(self._request.owner, self._request.task.id)
@@ -172,6 +171,8 @@ class TaskRemote:
                 quota=self.quota,
                 changes=self._context.changes.get(self._request.target, 0),
             )
+            if runs_command:  # the next item may be sent before this one's result is here
+                self._count_change()
             await gate.hold()
             self._access.before_call()
             self._request.sent.append(call.status)
@@ -187,11 +188,12 @@ class TaskRemote:
             call.status.result = None  # only an interrupt needs it, and the status outlives the call
             result = await parse_answer(answer, self._secrets, self._context.evaluator)
             effect.update(changed=result.get("changed") or result.get("failed"))
+        if result.get("changed") and not runs_command:
+            self._count_change()
         if "ansible_facts" in result:
             check_facts(self._request, result, fact_rule(self._request, self._access, name, module, args))
         if "deprecations" in result:
-            prefix = "" if "." in name else BUILTIN_PREFIX if module.builtin else LEGACY_PREFIX
-            add_deprecators(result["deprecations"], prefix + name)
+            add_deprecators(result["deprecations"], _full_name(name, module))
         suggest_become(result, destination)
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
@@ -305,6 +307,12 @@ class TaskRemote:
             )
         return self._device
 
+    def _count_change(self) -> None:
+        """Make the task's next call check its login, as the next task would."""
+        changes, request = self._context.changes, self._request
+        if not request.check_mode and request.task.changed_when != (False,):
+            changes[request.target] = changes.get(request.target, 0) + 1
+
     def action_plugin(self) -> Action | None:
         """Return the action plugin of a user or a collection that runs the task, or None if it has none."""
         plugin = self._context.names.action_plugin(self._request.task)
@@ -415,3 +423,8 @@ class TaskRemote:
     def prepare_without_lookups(self) -> None:
         """Resolve the destination. Raises BlockingLookup instead of running a lookup that may have side effects."""
         self._resolver.resolve_without_lookups()
+
+
+def _full_name(name: str, module: BuiltModule) -> str:
+    prefix = BUILTIN_PREFIX if module.builtin else LEGACY_PREFIX
+    return name if "." in name else prefix + name

@@ -1,5 +1,6 @@
 """Running programs on the host, for modules."""
 
+import _locale  # `locale` imports `re`
 import os
 import select
 import time
@@ -33,6 +34,19 @@ def find(name: str, extra: tuple = ()) -> object:
         if directory and os.access(path, os.X_OK) and not os.path.isdir(path):
             return path
     return None
+
+
+def locale_fallback() -> dict:
+    """Return the variables that select another locale, if the host lacks the one that is set."""
+    before = _locale.setlocale(_locale.LC_ALL)
+    for name in ("", "C.utf8", "C.UTF-8", "en_US.utf8", "en_US.UTF-8", "C"):
+        try:
+            _locale.setlocale(_locale.LC_ALL, name)
+        except _locale.Error:
+            continue
+        _locale.setlocale(_locale.LC_ALL, before)
+        return dict.fromkeys(("LANG", "LC_ALL", "LC_MESSAGES"), name) if name else {}
+    return {}
 
 
 def plain_environment() -> dict:
@@ -85,7 +99,7 @@ def run(
 
     Raises OSError if the program cannot be started.
     """
-    env = plain_environment() if plain else dict(os.environ)
+    env = plain_environment() if plain else dict(os.environ, **locale_fallback())
     env.update(environment or {})
     command = [executable or "/bin/sh", "-c", argv] if isinstance(argv, str) else list(argv)
     has_input = None if stdin is None and terminal and os.isatty(0) else stdin is not None

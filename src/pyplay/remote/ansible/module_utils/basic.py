@@ -277,12 +277,12 @@ class AnsibleModule(FileAttributes):
     # -- starting -----------------------------------------------------------------------------------------------
 
     def _check_locale(self):
-        """Give the programs that the module starts the C locale, if the host lacks the one that is set."""
+        """Give the programs that the module starts another locale, if the host lacks the one that is set."""
         os.environ.setdefault("LANG", "C")
         try:
             locale.setlocale(locale.LC_ALL, "")
         except locale.Error:
-            os.environ.update(LANG="C", LC_ALL="C", LC_MESSAGES="C")
+            os.environ.update(process.locale_fallback())
 
     def _catch_signals(self):
         signal.signal(signal.SIGTERM, _exit_on_signal)

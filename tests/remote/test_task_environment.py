@@ -1,0 +1,31 @@
+"""What a task's `environment` does to its module. Source: observed with ansible-core 2.22."""
+
+import json
+import sys
+
+import pytest
+
+
+def output(pyplay, line, environment, *words):
+    task = {"shell": f"{line} >out", "environment": environment}
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])})
+    done = pyplay("site.yml", *words)
+    assert done.code == 0, done.out + done.err
+    return (pyplay.root / "out").read_text().strip()
+
+
+@pytest.mark.parametrize("interpreter", ["python3", "/usr/bin/env python3", "{root}/my_bin/python3"])
+def test_it_chooses_the_interpreter(pyplay, interpreter):
+    pyplay.write({"my_bin/python3": f'#!/bin/sh\nCHOSEN=$PYENV_VERSION exec {sys.executable} "$@"\n'})
+    (pyplay.root / "my_bin/python3").chmod(0o755)
+    environment = {"PATH": f"{pyplay.root}/my_bin:/usr/bin:/bin", "PYENV_VERSION": "it's mine"}
+    setting = json.dumps({"ansible_python_interpreter": interpreter.format(root=pyplay.root)})
+    assert output(pyplay, 'echo "$CHOSEN"', environment, "-e", setting) == "it's mine"
+
+
+def test_a_locale_that_is_not_installed_is_replaced(pyplay):
+    assert output(pyplay, "printf é | wc -m", {"LC_ALL": "xx_XX.UTF-8"}) == "1"
+
+
+def test_null_is_written_out(pyplay):
+    assert output(pyplay, "echo $VALUE", {"VALUE": None}) == "None"
