@@ -48,7 +48,5 @@ def test_groups_may_name_the_primary_group(lab):
         words = "site.yml", "-i", inventory, "-e", f"names={names}"
         applied = lab.pyplay("apply", *words, "--auto-approve")
         assert (applied.code, lab.pyplay("plan", *words, "--detailed-exitcode").code) == (0, 0), applied.out
-        assert (
-            ":ann" in lab.pyplay("all", "-i", inventory, "-m", "command", "-a", "getent group www-data").out
-        ) is is_listed
+        assert (":ann" in lab.pyplay("adhoc", "all", "-i", inventory, "-a", "getent group www-data").out) is is_listed
     lab("reset", HOST)
