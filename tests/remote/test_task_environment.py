@@ -14,11 +14,11 @@ def output(pyplay, line, environment, *words):
     return (pyplay.root / "out").read_text().strip()
 
 
-@pytest.mark.parametrize("interpreter", ["python3", "/usr/bin/env python3", "{root}/my_bin/python3"])
+@pytest.mark.parametrize("interpreter", ["python3", "/usr/bin/env python3", "{root}/my bin/python3"])
 def test_it_chooses_the_interpreter(pyplay, interpreter):
-    pyplay.write({"my_bin/python3": f'#!/bin/sh\nCHOSEN=$PYENV_VERSION exec {sys.executable} "$@"\n'})
-    (pyplay.root / "my_bin/python3").chmod(0o755)
-    environment = {"PATH": f"{pyplay.root}/my_bin:/usr/bin:/bin", "PYENV_VERSION": "it's mine"}
+    pyplay.write({"my bin/python3": f'#!/bin/sh\nCHOSEN=$PYENV_VERSION exec "{sys.executable}" "$@"\n'})
+    (pyplay.root / "my bin/python3").chmod(0o755)
+    environment = {"PATH": f"{pyplay.root}/my bin:/usr/bin:/bin", "PYENV_VERSION": "it's mine"}
     setting = json.dumps({"ansible_python_interpreter": interpreter.format(root=pyplay.root)})
     assert output(pyplay, 'echo "$CHOSEN"', environment, "-e", setting) == "it's mine"
 

@@ -88,6 +88,10 @@ def interpreter_command(interpreter: str | None, marker: str, candidates: Sequen
         return ["/bin/sh", "-c", search, BOOTSTRAP, marker]
     if _SHELL_SAFE.fullmatch(interpreter) and not interpreter.startswith("~"):
         return [interpreter, *_FLAGS.split(), BOOTSTRAP, marker]
+    return ["/bin/sh", "-c", _exec_line(interpreter, f'{_FLAGS} "$0" "$1"'), BOOTSTRAP, marker]
+
+
+def _exec_line(interpreter: str, rest: str) -> str:
     # Only the host can tell a path with spaces from a program with arguments.
     path = quoted_path(interpreter)
     try:
@@ -95,8 +99,7 @@ def interpreter_command(interpreter: str | None, marker: str, candidates: Sequen
     except ValueError:  # a lone quote, as in /Users/o'neil
         program, arguments = interpreter, []
     words = f"{quoted_path(program)} {shlex.join(arguments)}"
-    line = f'test -f {path} && exec {path} {_FLAGS} "$0" "$1"; exec {words} {_FLAGS} "$0" "$1"'
-    return ["/bin/sh", "-c", line, BOOTSTRAP, marker]
+    return f"test -f {path} && exec {path} {rest}; exec {words} {rest}"
 
 
 def under_environment(interpreter: str | None, environment: Mapping[str, str]) -> str | None:
@@ -106,8 +109,10 @@ def under_environment(interpreter: str | None, environment: Mapping[str, str]) -
     program = interpreter.split()[0]
     is_searched = "/" not in program or program.endswith("/env")
     names = environment.keys() & {*_SHIM_VARIABLES, *(["PATH"] if is_searched else [])}
+    if not names:
+        return interpreter
     exports = " ".join(f"{name}={shlex.quote(environment[name])}" for name in sorted(names))
-    return shlex.join(["/bin/sh", "-c", f'export {exports}; exec {interpreter} "$@"', "sh"]) if names else interpreter
+    return shlex.join(["/bin/sh", "-c", f"export {exports}; " + _exec_line(interpreter, '"$@"'), "sh"])
 
 
 def _with_last_resort(candidates: Sequence[str]) -> list[str]:
