@@ -103,5 +103,7 @@ def cmd_exec(args: argparse.Namespace) -> None:
     env = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root",
            "LANG": "C.UTF-8", "TERM": os.environ.get("TERM", "dumb")}  # fmt: skip
     spaces = "--mount --uts --ipc --net --pid --cgroup --root --wdns=/root".split()
-    enter = ["nsenter", f"--target={pid}", *spaces]
-    os.execvpe(enter[0], [*enter, "--", *argv], env)
+    enter = ["nsenter", "--no-fork", f"--target={pid}", *spaces]
+    # A shell does the fork. nsenter would stop for good if the command is stopped, as all are during a shutdown.
+    fork = ["/bin/sh", "-c", '(exec "$@"); exit $?', "sh"]
+    os.execvpe(enter[0], [*enter, "--", *fork, *argv], env)

@@ -35,6 +35,11 @@ def test_a_killed_host_is_unreachable_and_the_others_finish(lab) -> None:
     assert "unreachable=1" in out
 
 
+def test_exec_returns_after_its_command_was_stopped(lab) -> None:
+    script = "(until grep -q '^State:.T' /proc/$$/status; do sleep 0.1; done; kill -CONT $$) & kill -STOP $$; echo back"
+    assert lab.exec("h3", script).strip() == "back"
+
+
 def test_a_host_restarts_while_another_holds_the_barrier(lab) -> None:
     site = lab.write(
         "barrier.yml",
