@@ -51,6 +51,20 @@ def test_a_task_of_an_unknown_include_removes_nothing(pyplay: Any) -> None:
     assert (pyplay.root / "hush").exists()
 
 
+@pytest.mark.parametrize("event", ["before_create", "after_create"])
+@pytest.mark.parametrize(("options", "code"), [(["--strict"], 6), ([], 0)])
+def test_the_action_of_such_a_task_is_checked_like_the_task(pyplay: Any, event: str, options: Any, code: int) -> None:
+    scratch = {"copy": {"dest": HERE + "/scratch", "content": "x"}}
+    actions = [scratch, REMOVE | {"loop": [HERE + "/scratch", HERE + "/data"]}]
+    rules = {"action_trigger": {"events": event, "actions": actions, "on_failure": "continue"}}
+    pyplay.write({"data": "", "write.yml": json.dumps([COPY | {"lifecycle": rules}])})
+    tasks = shell("echo write"), {"include_tasks": "{{ said.stdout }}.yml"}
+    shown = apply(pyplay, [play(*tasks)], *options, code=code)
+    assert ("it would remove path data, which the plan" if code else "Applied: 1 created; 4 actions.") in shown
+    assert (pyplay.root / "data").exists() == bool(code)
+    assert not (pyplay.root / "scratch").exists()
+
+
 def test_temporary_new_and_named_paths_may_go(pyplay: Any) -> None:
     tasks = (
         {"tempfile": {"state": "directory", "path": HERE, "prefix": "scratch"}, "register": "scratch"},

@@ -20,7 +20,6 @@ from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
 from pyplay.planning.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
-from pyplay.planning.record.task_recorder import RecordedTask
 from pyplay.planning.snapshot.assumed_sources import is_record_outdated
 from pyplay.playbook.addresses import stable_address
 from pyplay.startup.fork_safety import cached_property
@@ -103,14 +102,16 @@ class ApplyMode(RunMode):
         """Return a run of `task` on `host` that is checked against the plan."""
         if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
             return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
-        return self._checked(TaskRun(context, task, host, gate), self.ledger_view)
+        return self._checked(TaskRun(context, task, host, gate), self.ledger_view, self._exemption_of(task, host))
 
-    def _checked(self, run: TaskRun, ledger_view: LedgerView | None) -> AppliedTask:
-        """Return `run` with the plan's checks around it. Under `strict`, reading a variable grants no exemption."""
-        exemption = PlanExemption()
-        if (work := self._open_ended_rounds.get((run.host, run.task.id))) is not None:
-            exempting_variables = () if self._options.strict else work.variables
-            exemption = PlanExemption(exempting_variables, unplanned=work.unplanned)
+    def _exemption_of(self, task: Task, host: str) -> PlanExemption:
+        """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""
+        if (work := self._open_ended_rounds.get((host, task.id))) is None:
+            return PlanExemption()
+        return PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
+
+    def _checked(self, run: TaskRun, ledger_view: LedgerView | None, exemption: PlanExemption) -> AppliedTask:
+        """Return `run` with the plan's checks around it."""
         has_lifecycle = run.task.lifecycle or self._replaces(run.task)
         action_run = partial(self._action_run, exemption) if has_lifecycle else None
         return AppliedTask(
@@ -124,6 +125,5 @@ class ApplyMode(RunMode):
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:
-        """Return the run of a task's `action_trigger`. It is checked against the plan only if the task is."""
-        run = TaskRun(context, action, host)
-        return RecordedTask(run, None) if exemption.granted else self._checked(run, None)
+        """Return the run of a task's `action_trigger`. It is outside the plan if the task is."""
+        return self._checked(TaskRun(context, action, host), None, PlanExemption(unplanned=exemption.granted))

@@ -80,7 +80,7 @@ def with_rules(run: TaskRun, ledger_view: LedgerView | None) -> RunnableTask:
     def parts(recorder: ItemRecorder) -> ItemParts:
         return ItemRules(recorder, PLAIN_MODE.task_run, replaces=False).around(recorder.parts())
 
-    return RecordedTask(run, ledger_view, parts, sends_steps=False)
+    return RecordedTask(run, ledger_view, parts)
 
 
 class ItemRules:

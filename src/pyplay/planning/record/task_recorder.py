@@ -77,14 +77,9 @@ class RecordedTask(TaskHooks):
     """A task that is recorded, but neither planned nor checked against a plan. `parts` returns those of an item."""
 
     def __init__(
-        self,
-        run: TaskRun,
-        ledger_view: LedgerView | None,
-        parts: Callable[[ItemRecorder], ItemParts] = ItemRecorder.parts,
-        *,
-        sends_steps: bool = True,
+        self, run: TaskRun, ledger_view: LedgerView | None, parts: Callable[[ItemRecorder], ItemParts]
     ) -> None:
-        self._recorder, self._parts, self._sends_steps = TaskRecorder(run, ledger_view), parts, sends_steps
+        self._recorder, self._parts = TaskRecorder(run, ledger_view), parts
 
     def skipped(self) -> TaskResult | None:
         """Return the task's result if it can be told at once that `when` skips it."""
@@ -93,7 +88,7 @@ class RecordedTask(TaskHooks):
     async def run(self) -> TaskResult:
         """Run the task."""
         with self._recorder.replay_key():
-            return self.skipped() or await self._recorder.run_items(self, sends_steps=self._sends_steps)
+            return self.skipped() or await self._recorder.run_items(self, sends_steps=False)
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
         """Run and record `item`."""
