@@ -153,6 +153,26 @@ def test_rules_that_would_have_no_effect_are_reported(pyplay: Any) -> None:
     assert "only a role parameter" in pyplay("site.yml", "--syntax-check").err
 
 
+@pytest.mark.parametrize(
+    ("name", "meant"),
+    [
+        ("pyplay_lifecyle", "pyplay_lifecycle"),
+        ("pyply_lifecycle", "pyplay_lifecycle"),
+        ("pyplay_depend_on", "pyplay_depends_on"),
+        ("pyplay_lifecycle", ""),
+        ("play_lifecycle", ""),
+        ("deploy_lifecycle", ""),
+        ("pyplay_dir", ""),
+    ],
+)
+def test_a_mistyped_variable_of_rules_gets_a_warning(pyplay: Any, name: str, meant: str) -> None:
+    task = f"  - file: {{path: f, state: touch}}\n    vars:\n      {name}: {{prevent_destroy: true}}\n"
+    pyplay.write({"site.yml": f"- hosts: localhost\n  gather_facts: false\n  tasks:\n{task}"})
+    done = pyplay("site.yml")
+    assert (done.code, done.err.count("warning[mistyped-variable]")) == (0, bool(meant))
+    assert ("site.yml:6:7" in done.err and f"did you mean {meant!r}?" in done.err) == bool(meant)
+
+
 @pytest.mark.long
 def test_protection_holds_at_every_level_and_for_every_kind_of_removal(pyplay: Any) -> None:
     def protects(name: str) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.suggest import nearest
+from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import builtin, keywords
 from pyplay.playbook.fields import describe, read_field
 from pyplay.playbook.workspace import is_template
@@ -65,11 +65,24 @@ def read_keywords(
         if row.name == "module_defaults":
             check_defaults(workspace, parsed, context)
         values[row.name] = parsed
-    if _DEPENDS_ON in values.get("vars", ()):
-        _add_depends_on(workspace, values, kind)
-    if LIFECYCLE_VARIABLE in values.get("vars", ()):
-        add_lifecycle(workspace, values, kind)
+    if "vars" in values:
+        _read_own_variables(workspace, values, kind)
     return values
+
+
+def _read_own_variables(workspace: Workspace, values: dict[str, Any], kind: str) -> None:
+    """Add the keywords that are written as variables to `values`, and warn about names that just miss one."""
+    variables = values["vars"]
+    for name in variables:
+        if name == _DEPENDS_ON:
+            _add_depends_on(workspace, values, kind)
+        elif name == LIFECYCLE_VARIABLE:
+            add_lifecycle(workspace, values, kind)
+        # The prefix spares the names of Ansible playbooks, such as `play_lifecycle`.
+        elif name.lower().startswith("py") and (hint := did_you_mean(name, (LIFECYCLE_VARIABLE, _DEPENDS_ON))):
+            origin = variables.key_origins.get(name) if isinstance(variables, SourceMap) else None
+            message = f"'{name}' is an ordinary variable, and sets no rules"
+            workspace.warn("mistyped-variable", message, origin, hint=hint, length=len(name))
 
 
 def add_lifecycle(workspace: Workspace, values: dict[str, Any], kind: str) -> None:
