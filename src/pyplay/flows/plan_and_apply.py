@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.flows.loading import load
 from pyplay.planning.file.overrides import request_of
 from pyplay.planning.render.approval import check_can_ask, is_approved
-from pyplay.planning.render.plan_text import PlanText, summary
+from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.run.opening import open_for_planning, open_project
 from pyplay.run.remembering import Remembering
 from pyplay.source.user_key import ensure_key, find_key
@@ -142,6 +142,8 @@ def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watc
         if not proposal.plan.is_complete:
             console.output.line(
                 "The apply goes on, but stops each host that was not planned before it changes anything."
+                if has_planned_hosts(proposal.document)
+                else "Without a plan, each host stops before it changes anything."
             )
         caller = replace(caller, zygote=None)
         return carry_out(proposal, run, request, caller, watch, earlier=project, locks=early_locks.locks)

@@ -36,8 +36,9 @@ def table_lines(status: Document, paint: Paint) -> Iterator[str]:
         colour = "error" if row["states"][0] in PROBLEMS else "ok" if states == "ok" else "changed"
         yield paint(states, colour) + line.removeprefix(states)
     totals = ", ".join(f"{count} {state}" for state, count in status["totals"].items() if count)
+    overlap = " A host counts in each of its states." if sum(status["totals"].values()) > status["hosts"] else ""
     yield ""
-    yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}."
+    yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}.{overlap}"
     yield from (paint(line, "error") for line in not_started_lines(status))
 
 

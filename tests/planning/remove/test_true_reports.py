@@ -90,3 +90,11 @@ def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):
 
     apply(pyplay, {"copy": {"dest": "site.yml.conf", "content": "1"}})
     assert [warns("site.yml", "1"), warns("other.yml", "2"), warns("site.yml", "2")] == [False, False, True]
+
+
+def test_an_apply_that_prunes_does_not_report_no_changes(pyplay):
+    apply(pyplay, {"copy": {"dest": "{{ playbook_dir }}/old", "content": "x"}})
+    assert "Applied: no changes." in apply(pyplay, {"debug": {}})
+    shown = pyplay("apply", "site.yml", "--prune", "--auto-approve").out
+    assert "Applied: no changes by tasks. The prune follows.\n" in shown
+    assert "Pruned: 1 removed." in shown

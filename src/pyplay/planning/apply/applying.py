@@ -30,7 +30,7 @@ from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
-from pyplay.planning.render.plan_text import pluralize, with_actions
+from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import stable_address
@@ -186,7 +186,11 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     yield from _unshown_lines(applier)
     heading = "Applied" if is_complete else "Applied apart from that"
-    yield f"{heading}: {_format_counts(applier, code)}."
+    counts = _format_counts(applier, code)
+    if counts == NO_CHANGES and code == 0 and applier.plan.orphans.has_work:
+        yield f"{heading}: {counts} by tasks. The prune follows."
+    else:
+        yield f"{heading}: {counts}."
 
 
 def _contradiction_lines(applier: Applier) -> Iterator[str]:

@@ -62,6 +62,7 @@ _TOTALS = {
     "remove": "to remove", "may_change": "may change", "undecided": "undecided", "rechecked": "to check again",
 }  # fmt: skip
 _COLUMNS = {name: label for name, label in _TOTALS.items() if name != "rechecked"} | {"actions": "actions"}
+NO_CHANGES = "no changes"
 _CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
 _PARTLY_REACHED = "not reached in later plays"
 _MAX_ARGUMENT = 1000  # characters, without -v
@@ -311,6 +312,11 @@ def _undecided_lines(step: JsonObject) -> Iterator[Line]:
         yield Line(f"{INDENT}if it runs, it removes {_format_loss(resource['loss'])}", exact=True)
 
 
+def has_planned_hosts(document: JsonObject) -> bool:
+    """Whether the plan has succeeded for any host."""
+    return any(group["status"] == "planned" for group in document["groups"])
+
+
 def summary(document: JsonObject) -> str:
     """Return the last line of a plan."""
     if document.get("destroy"):
@@ -319,7 +325,7 @@ def summary(document: JsonObject) -> str:
     host_counts = _host_counts(document)
     planned = pluralize(host_counts.pop("planned"), "host")
     left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in host_counts.items() if count)
-    if left_out and all(group["status"] != "planned" for group in document["groups"]):
+    if left_out and not has_planned_hosts(document):
         return f"No plan was made: {left_out}."
     remarks = f" Not planned: {left_out}." if left_out else ""
     prunes = document["orphans"]["prunes"]
@@ -365,7 +371,7 @@ def _host_counts(document: JsonObject) -> dict[str, int]:
 def with_actions(changes: str, actions: int) -> str:
     """Return the counted `changes` of a summary, followed by the number of `actions`, which may change anything."""
     actions_text = pluralize(actions, "action") if actions else ""
-    return "; ".join(filter(None, (changes, actions_text))) or "no changes"
+    return "; ".join(filter(None, (changes, actions_text))) or NO_CHANGES
 
 
 def pluralize(count: int, noun: str) -> str:
