@@ -18,11 +18,12 @@ A sub-package imports only those below it:
     snapshot   what a plan read on the controller, for its apply
     model      the data and the facts about tasks that all of them share
 
-The *ledger* is the database of applied *resources*, such as files and packages. It holds a *claim* for each task that
-manages one. A *stack* is the claims of one playbook, and a *scope* is the machine or server that has the resource.
-`ledger/model.py` has the details. These terms are used throughout, too:
+For claims and steps, see `docs/internals/glossary.md`.
 
-- A *step* is a plan's entry for one task or loop item on one host.
+The *ledger* is the database of applied *resources*, such as files and packages. A *stack* is the claims of one
+playbook, and a *scope* is the machine or server that has the resource. `ledger/model.py` has the details. These terms
+are used throughout, too:
+
 - An *address* is a name for a task that stays the same between runs (see `playbook/addresses.py`).
 - A *probe* is a module call in check mode, from which a step is predicted.
 - The *forecast* of a machine holds the predicted effects of the steps so far, which the machine does not show yet.

@@ -6,9 +6,9 @@ summary and to decide which replaced resources may be removed.
 The applier also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
 the conditions of `meta` tasks. And it knows whether anything may have changed, which uses up a saved plan.
 
-A *step* describes one task or loop item on one host. The plan holds the predicted steps, and each result brings the
-actual ones. They are matched by *address*, a name for a task that stays the same between runs. A step either changes
-resources or is an *action*, such as a command, whose effect is not known.
+The plan holds the predicted steps, and each result brings the actual ones. They are matched by *address*, a name for a
+task that stays the same between runs. A step either changes resources or is an *action*, such as a command, whose
+effect is not known.
 """
 
 from __future__ import annotations

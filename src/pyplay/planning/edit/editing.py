@@ -3,9 +3,8 @@
 With these, a user corrects what pyplay believes: `own` lets it remove a resource that it only found, and `forget` makes
 it leave one alone. No host is contacted. Each edit takes the ledger's locks, so that it cannot interfere with an apply.
 
-An entry's key looks like `web1:path:/etc/motd`, where `web1` is its *scope*. The entry has a *claim* for each task that
-manages the resource, and a *stack* is the claims of one playbook. An *intent* announces a change that an apply is about
-to make.
+An entry's key looks like `web1:path:/etc/motd`, where `web1` is its *scope*. A *stack* is the claims of one playbook.
+An *intent* announces a change that an apply is about to make.
 """
 
 from __future__ import annotations

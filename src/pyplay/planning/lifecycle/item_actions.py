@@ -2,7 +2,7 @@
 
 For example, a task that creates a database may load its schema on `after_create`. That action runs as a task, but
 inside the item: the controller gets only the item's result. So the item must carry whatever the action has registered,
-notified or recorded for the plan (its *steps*), and fails if the action does.
+notified or recorded for the plan, and fails if the action does.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """A *removal* describes what happens to one recorded resource when tasks stop managing it.
 
-The ledger has a *claim* for each task that manages the resource, and those claims then *end*. Despite the name, the
-resource may also be restored or kept: its `Disposition` says which.
+Its claims then *end*. Despite the name, the resource may also be restored or kept: its `Disposition` says which.
 
 The package `remove` makes and carries out these values. They are defined here because a plan stores and shows them.
 """

@@ -1,6 +1,6 @@
 """Convert the steps of a plan or run into reports for the ledger.
 
-A *report* pairs a resource with a *claim*, the record of the task that manages it.
+A *report* pairs a resource with a claim.
 
 One step may give many: `apt: {name: nginx}` reports nginx, and each dependency as an *implied* resource. A claim holds
 all that is needed to check or remove the resource without the playbook: the module, its arguments, and how it

@@ -1,8 +1,8 @@
 """Assemble a plan from the steps that the workers report.
 
-A *step* is the prediction for one task or loop item on one host. Two things can be done only here, where the steps of
-all hosts meet. Equal steps become one object, which keeps the plan of a large fleet small. And if several hosts change
-the same resource, as on a shared delegate, their steps are marked as unsettled: each was predicted as if it came first.
+Two things can be done only here, where the steps of all hosts meet. Equal steps become one object, which keeps the plan
+of a large fleet small. And if several hosts change the same resource, as on a shared delegate, their steps are marked
+as unsettled: each was predicted as if it came first.
 """
 
 from __future__ import annotations

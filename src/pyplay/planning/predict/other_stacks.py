@@ -1,7 +1,7 @@
 """Check a plan's files against what other playbooks have written to them.
 
-The *ledger* records the applied resources, like Terraform's state, and a *stack* is a playbook's share of it. Each
-entry has a *claim* for every task that manages its resource. Its *scope* is the machine that it is on.
+The *ledger* records the applied resources, like Terraform's state, and a *stack* is a playbook's share of it. A
+resource's *scope* is the machine that it is on.
 
 If another playbook writes other content to a file, the two would undo each other in every run, so the plan warns.
 """

@@ -1,7 +1,7 @@
 """The mode in which workers make a plan.
 
 Tasks are *probed*: they run in check mode and report the resources that they would change. The values that they
-register may be `Unknown` until the plan is applied. Each task or loop item becomes a *step* of the plan.
+register may be `Unknown` until the plan is applied.
 
 The engine sends each task in a *round*, a request to run it on some hosts. The round's `uncertainty` says why the real
 run may not get that far, as for a handler whose notifying task only may change. The *journal* holds the predicted

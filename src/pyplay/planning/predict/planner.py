@@ -6,9 +6,9 @@ notification depends on a command's result. The planner observes the engine, tra
 
 It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.
 
-A *step* is the prediction for one task or loop item on one host. It is *undecided* if it depends on a value that only
-the apply will know, and *contingent* if it runs only after a failure. Such a step may still be *expected* to run or not
-to run, which is what happens if the host stays as it is now. A host is *guarded* inside a block that has a `rescue`.
+A step is *undecided* if it depends on a value that only the apply will know, and *contingent* if it runs only after a
+failure. Such a step may still be *expected* to run or not to run, which is what happens if the host stays as it is now.
+A host is *guarded* inside a block that has a `rescue`.
 """
 
 from __future__ import annotations

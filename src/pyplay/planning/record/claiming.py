@@ -46,7 +46,7 @@ def machine_behind(connection: ConnectionOptions, target: str) -> str:
 
 
 class Claimant:
-    """A loop item, or a task without a loop, as the ledger knows it: as the one that *claims* to manage resources.
+    """A loop item, or a task without a loop, as the ledger knows it: as the one that claims to manage resources.
 
     `take_route` sets `route`, and the name of the `machine` that it leads to.
     """

@@ -3,8 +3,8 @@
 Say that you save a plan that prunes `blog.conf`, and a colleague then applies a playbook that still has the file. That
 changes nothing in the file's entry, so only this record shows that your plan is out of date.
 
-A run counts as wanting every *claim* (a task's record for a resource) of its hosts, except those that its plan has
-found ended. It need not report the resource: a task with `when: not installed.stat.exists` does so only once.
+A run counts as wanting every claim of its hosts, except those that its plan has found ended. It need not report the
+resource: a task with `when: not installed.stat.exists` does so only once.
 
 So the document is small. For each host it has the `latest` run, and under `earlier` the claims that this run did not
 want, each with the last run that did.

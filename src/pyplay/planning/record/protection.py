@@ -42,9 +42,8 @@ class ProtectedError(AuthorError):
 class Protections:
     """The protected resources of one machine or remote service.
 
-    `entries` are the ledger's records. Each has a *claim* for every task that manages the resource, with the task's
-    lifecycle rules. `planned_rules` holds the rules that the tasks of `stack`, the current playbook, have now. They
-    override the recorded rules of that stack.
+    `entries` are the ledger's records. Their claims hold the tasks' lifecycle rules. `planned_rules` holds the rules
+    that the tasks of `stack`, the current playbook, have now. They override the recorded rules of that stack.
     """
 
     def __init__(

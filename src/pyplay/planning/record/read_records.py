@@ -1,8 +1,7 @@
 """Store which inputs a run had when it asked for a resource, so that a later prune notices if one is missing.
 
-A record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each
-*claim*, the ledger's note that a task manages a resource, has the record of the last run that asked for the resource,
-and so *renewed* the claim.
+A record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each claim
+has the record of the last run that asked for the resource, and so *renewed* the claim.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
 because a prune uses a record only to find the sources that have vanished. It follows those through `set_fact`, items

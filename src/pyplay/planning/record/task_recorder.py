@@ -1,7 +1,7 @@
 """Record one task on one host, in a worker. Plans, applies and runs with a ledger all do so.
 
-Each loop item gets an `ItemRecorder`, which sums up its module calls as a *step*. A task without a loop has one item.
-The steps, and what the ledger is to learn from them, are attached to the task's result. That is how they reach the
+Each loop item gets an `ItemRecorder`, which sums up its module calls as a step. A task without a loop has one item. The
+steps, and what the ledger is to learn from them, are attached to the task's result. That is how they reach the
 controller, which makes the plan or writes the ledger.
 
 A task runs under a *replay key*: a plan stores the task's lookups under that key, and its apply gets them back by it.

@@ -1,10 +1,9 @@
 """Remove or restore recorded resources, for `--prune`, `pyplay destroy`, `pyplay undo` and replacements.
 
-A *claim* is the ledger's record that a task manages a resource. It *ends* when the task no longer does, and a resource
-with no claims left is an *orphan*. For destroy and undo, the user says which claims end. A prune decides that from two
-records: what its plan has read, and what was read by the last apply that asked for the resource, and so *renewed* the
-claim. It is safe because a claim ends only for a positive reason. Whatever is unknown keeps the resource, and
-`selection` gives the user the command that removes it.
+A claim *ends* when its task no longer manages the resource. A resource with no claims left is an *orphan*. For destroy
+and undo, the user says which claims end. A prune decides that from two records: what its plan has read, and what was
+read by the last apply that asked for the resource, and so *renewed* the claim. It is safe because a claim ends only for
+a positive reason. Whatever is unknown keeps the resource, and `selection` gives the user the command that removes it.
 
 A prune goes through these modules in order:
 

@@ -1,7 +1,7 @@
 """Attach the lifecycle actions `before_destroy` and `after_destroy` to the removals of resources.
 
 A task may say "stop the service before my unit file is removed". When that time comes, the task may have been deleted.
-So its actions are stored in its *claim*, the ledger's record that it manages the file, and are taken from there.
+So its actions are stored in its claim, and are taken from there.
 
 Several machines may claim one resource on a server, such as a database, but only the first removes it. An action holds
 one host's data and secrets, so it still runs on the machine of its own claim.

@@ -84,7 +84,7 @@ def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Dem
 
 
 def _recorded_demands(entries: Iterable[LedgerEntry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
-    """Yield the resources for which the ledger still records a task (has a *claim*) after `removals`."""
+    """Yield the resources that still have a claim after `removals`."""
     for entry in entries:
         ending = removals[entry.key].claims if entry.key in removals else ()
         stacks = [claim.stack for claim in other_claims(entry, ending) if claim.present and not claim.implied]

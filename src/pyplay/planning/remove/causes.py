@@ -1,7 +1,6 @@
 """Name the edit that has made each orphan, so that a plan can sum up its removals: "role db is gone from the play".
 
-A *cause* only explains. `evidence.judge` has already decided that the *claim*, the ledger's note that a task manages
-the resource, has ended.
+A *cause* only explains. `evidence.judge` has already decided that the claim has ended.
 
 The ledger has the sources of variables, but not their values. So a variable is named only if nothing else can be the
 reason, and otherwise the task is. Task names are not rendered, since that would show values.

@@ -1,8 +1,8 @@
 """Answer a prune's questions about the task that once asked for a resource, when the plan no longer does.
 
-The ledger's *claim* says that the task "Sites" wrote `blog.conf` on web1. Is that task still in the project? Is web1
-still in its play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for
-the file since? `evidence.judge` decides from the answers whether the file may go.
+A claim says that the task "Sites" wrote `blog.conf` on web1. Is that task still in the project? Is web1 still in its
+play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for the file
+since? `evidence.judge` decides from the answers whether the file may go.
 
 Tasks are matched by *address*, such as `site.yml > Web > role:nginx > Sites`. The *stable* address leaves out the
 loop items of includes. A *record* lists the variables and files that were read by the last run that asked for the

@@ -1,6 +1,6 @@
 """Decide what happens to a resource when tasks stop managing it. `staying` does that for a whole machine.
 
-A task's *claim* on the resource then ends, and the resource gets a `Disposition`:
+A task's claim on the resource then ends, and the resource gets a `Disposition`:
 
     REMOVE   pyplay has created it
     RESTORE  it was there before, and pyplay has changed it

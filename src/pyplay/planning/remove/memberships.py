@@ -5,8 +5,8 @@ under `append`, and ann is no orphan, so neither the task nor an ordinary remova
 
 A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune.
 
-The ledger has a *claim* for each task that manages the user, which lists the groups that the task asked for. The plan
-*renews* a claim if it still has that task for that user.
+Each claim on the user lists the groups that its task asked for. The plan *renews* a claim if it still has that task for
+that user.
 """
 
 from __future__ import annotations

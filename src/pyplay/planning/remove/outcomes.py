@@ -5,8 +5,8 @@ in check mode corrects the plan (`apply_probe`): a file that somebody has edited
 answer to the real call decides what the ledger holds afterwards (`batch_of`). In between, `save_changes` records
 what `pyplay undo` needs.
 
-A ledger entry has a *claim* for each task that manages its resource, and a removal drops the claims that have ended. If
-the resource is kept because another one needs it, a new claim, the *heir*, ties it to that one.
+A removal drops the claims that have ended. If the resource is kept because another one needs it, a new claim, the
+*heir*, ties it to that one.
 """
 
 from __future__ import annotations

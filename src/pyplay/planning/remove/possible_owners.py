@@ -3,9 +3,9 @@
 The candidates are the *open* tasks, whose evaluation proves nothing, such as one that is skipped because of a
 registered result. Each has a *gap*, a phrase that tells the user why (see `open_tasks`).
 
-The ledger's *claim* names the task that made the resource. That task is a possible owner if it is open. But another
-task can be one, too. Say that "Copy key" wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not
-key.stat.exists`, so it is skipped and names no resource. The old task looks deleted, and its file looks unwanted.
+The task that made the resource is a possible owner if it is open. But another task can be one, too. Say that "Copy key"
+wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not key.stat.exists`, so it is skipped and
+names no resource. The old task looks deleted, and its file looks unwanted.
 
 So an open task also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits the
 resource. A wrong guess only keeps a resource.

@@ -8,8 +8,7 @@ This code runs in a worker, and calls modules without a playbook (see `direct_ca
 A real run stops at the first resource that is not removed, because that one may need those that come after it.
 Resources that an undo brings back are different: one that fails is tried again when others have returned.
 
-A removal's *claim* is the ledger's record of the task that made the resource. Its *route* has the variables that chose
-the task's user, such as `ansible_become_user`.
+A claim's *route* has the variables that chose the task's user, such as `ansible_become_user`.
 """
 
 from __future__ import annotations

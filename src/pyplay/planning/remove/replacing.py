@@ -195,7 +195,7 @@ def _check_replacement(
     """Yield an error for each protected resource that `step` would remove.
 
     `rules` holds the lifecycle rules of all planned tasks, keyed like `Claim.claimant`. They override the rules in the
-    *claims*, which are the ledger's records of the tasks that manage a resource.
+    claims.
     """
     for removal in replacement.removals:
         claims = tuple(

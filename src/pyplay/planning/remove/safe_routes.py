@@ -5,8 +5,7 @@ that it has created `/etc/passwd`, or that `/etc/sudoers` used to hold a text of
 root, it would delete or write that for her. So a user's report must not decide what another user does.
 
 The ledger notes in a resource's *undo data* whose reports it rests on. Root is trusted, and never listed there. A
-*claim* is the ledger's record of a task, and its *route* has the variables that chose the user, such as
-`ansible_become_user`.
+claim's *route* has the variables that chose the user, such as `ansible_become_user`.
 """
 
 from __future__ import annotations

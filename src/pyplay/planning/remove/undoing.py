@@ -4,8 +4,7 @@ The ledger has each change of a run, with the state before it. What the run crea
 removed or pruned is restored. A resource that a later run has changed again is kept, since undoing would lose that
 change, too.
 
-The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource. An entry has a
-*claim* for each task that manages it.
+The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
 
 from __future__ import annotations

@@ -2,8 +2,8 @@
 
 `pyplay plan --json` prints the document, and the text output is made from it. See `docs/reference/plan-format.md`.
 
-A *step* is one task or loop item on one host. It is *settled* if no earlier step can affect its prediction, and
-*undecided* if it depends on a value that only the apply will know. It is *private* if its task has `no_log`.
+A step is *settled* if no earlier step can affect its prediction, and *undecided* if it depends on a value that only the
+apply will know. It is *private* if its task has `no_log`.
 """
 
 from __future__ import annotations

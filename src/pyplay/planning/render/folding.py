@@ -26,7 +26,7 @@ _NEW_FILE = re.compile(r"--- before\n")
 
 
 class _SplitStep(NamedTuple):
-    """A step (one task or loop item), taken apart by resource."""
+    """A step, taken apart by resource."""
 
     step: JsonObject
     resources: list[tuple[str, JsonObject]]  # each after its `_similarity_key`

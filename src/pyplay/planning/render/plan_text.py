@@ -4,9 +4,9 @@ Each entry has a sign, a resource and its task, as in `~ path /etc/motd  [Greet]
 only useful if somebody reads it. So each change is printed once for all its hosts, and without -v the steps that
 are expected to change nothing are left out or only counted.
 
-A *step* is one task or loop item. It is *settled* if no earlier step can affect its prediction, *undecided* if it
-depends on a value that only the apply will know, and *contingent* if it runs only after a failure. It is *harmless* if
-it is known to change nothing, and *quiet* if that is only expected.
+A step is *settled* if no earlier step can affect its prediction, *undecided* if it depends on a value that only the
+apply will know, and *contingent* if it runs only after a failure. It is *harmless* if it is known to change nothing,
+and *quiet* if that is only expected.
 """
 
 from __future__ import annotations

@@ -6,9 +6,8 @@ once how many follow it. The input and the output are steps of the plan's docume
 Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
 entries with "may change" would bury the real changes. The text has one line under the command instead.
 
-A *step* is one task or loop item. It is *settled* if no earlier task can affect it, *undecided* if it depends on a
-value that only the apply will know, and *contingent* if it runs only after a failure. Its *preview* is what it would
-change if it ran now.
+A step is *settled* if no earlier task can affect it, *undecided* if it depends on a value that only the apply will
+know, and *contingent* if it runs only after a failure. Its *preview* is what it would change if it ran now.
 """
 
 from __future__ import annotations

@@ -3,8 +3,7 @@
 A removal comes from the ledger, and its task may be deleted. The run may thus never have read its secrets, and cannot
 mask them by value. So whatever the ledger marks as secret is left out, too.
 
-A removal's *disposition* says whether the resource is removed, restored, forgotten or kept. Its *claim* is the ledger's
-record of the task that managed the resource.
+A removal's *disposition* says whether the resource is removed, restored, forgotten or kept.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Choose, for each step of one host, which old resources are removed to make way for its new ones.
 
-A *step* is the plan's entry for one task or loop item. It may recreate its resource under the same name, as with
-`--replace` (see `forced`). Or it may name another resource than before, as when `dest: /srv/v1` becomes `dest: /srv/v2`
-(see `successors`).
+A step may recreate its resource under the same name, as with `--replace` (see `forced`). Or it may name another
+resource than before, as when `dest: /srv/v1` becomes `dest: /srv/v2` (see `successors`).
 """
 
 from __future__ import annotations

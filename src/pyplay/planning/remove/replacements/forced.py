@@ -3,8 +3,8 @@
 Removing a directory takes the files in it, too: they are its *extent*. So that is allowed only if later steps create
 all of them again. Otherwise the step is just applied again, with a note that says why.
 
-The ledger has a *claim* for each step that manages a resource, and that step is its *claimant*. An *orphan* has no
-claims left. An *implied* resource came without being named.
+The step that has a claim is its *claimant*. An *orphan* has no claims left. An *implied* resource came without being
+named.
 """
 
 from __future__ import annotations

@@ -2,8 +2,8 @@
 
 The old one is removed only if a prune could remove it, and if the task is certain to be the one that made it.
 
-The ledger has a *claim* for each step that manages a resource, and that step is its *claimant*. An *orphan* has no
-claims left. An *implied* resource came without being named.
+The step that has a claim is its *claimant*. An *orphan* has no claims left. An *implied* resource came without being
+named.
 """
 
 from __future__ import annotations
