@@ -87,6 +87,24 @@ def test_a_source_that_is_edited_after_the_plan_is_not_sent(rack, first):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize(
+    ("src", "path"), [("lines.cfg", "templates/lines.cfg"), ("{{ playbook_dir }}/own/lines.cfg", "own/lines.cfg")]
+)
+@pytest.mark.parametrize(("now", "code", "sent"), [("one", 0, ["logging host one"]), ("two", 6, [])])
+def test_an_undecided_task_sends_only_the_source_that_was_planned(rack, src, path, now, code, sent):
+    switch = rack.add()
+    rack.pyplay.write({path: "logging host one\n"})
+    rack.write(f"""
+        - {{command: echo, register: said}}
+        - {{cisco.ios.ios_config: {{src: "{src}"}}, when: not said.stdout}}
+    """)
+    assert "1 undecided" in rack.run("plan", "site.yml", "-o", "site.plan")
+    rack.pyplay.write({path: f"logging host {now}\n"})
+    assert ("`src` has changed since the plan" in rack.run("apply", "site.plan", code=code)) == bool(code)
+    assert [line for line in switch.heard if line.startswith("logging")] == sent
+
+
+@pytest.mark.long
 def test_a_device_that_the_first_comparison_missed_gets_only_planned_commands(rack):
     async def hang_up_once(_):
         del switch.answers["show running-config"]

@@ -19,6 +19,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionFailed
@@ -27,7 +29,9 @@ from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.render.contradictions import halting_result
+from pyplay.planning.snapshot.reserve import plugin_source
 from pyplay.playbook.action_table import traits_of
+from pyplay.source import inputs
 from pyplay.startup.dataclass import replace
 from pyplay.tasks.item_outcome import HaltError
 
@@ -92,6 +96,8 @@ class DeviceCheck:
         device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
         is_read = not predictions and all(step.verdict in (Verdict.NONE, Verdict.READ) for step in self.steps)
+        if device is not None and not predictions and not is_read:
+            await self._recorder.item.context.evaluator.run(self._check_source, call)
         if device is None or not (is_read or any(REQUESTS in prediction for prediction in predictions)):
             return await proceed(call)
         device.allow_only(
@@ -111,6 +117,16 @@ class DeviceCheck:
             raise HaltError(halting_result([line, _ALLOW]))
         warning = f"it has sent commands that were not planned: {unplanned}"
         return result | {"warnings": [*result.get("warnings", ()), warning]}
+
+    def _check_source(self, call: ActionCall) -> None:
+        """Raise HaltError if the plugin, which opens `src` by itself, would find other text than the plan has saved."""
+        if inputs.view().is_remote:  # a cluster's worker cannot see the controller's disk
+            return
+        if (path := plugin_source(call.task, call.args, self._recorder.item.play.basedir)) is None:
+            return
+        with suppress(OSError):  # the plan has no copy, or the file is gone, which the plugin reports
+            if isinstance(saved := inputs.view().content(path), bytes) and Path(path).read_bytes() != saved:
+                raise HaltError(halting_result(["the file in `src` has changed since the plan"]))
 
     async def call(self, proceed: SendCall, call: RemoteCall) -> Result:
         """Make a module call, unless it would send other commands than planned. Raises HaltError then."""

@@ -77,6 +77,8 @@ class Reserve:
         for name in _file_names(task, args):
             for path in candidates(places, basedir, subdirectory, name):
                 self.add_tree(os.path.normpath(path))
+        if source := plugin_source(task, args, basedir):
+            self.add_tree(source)
 
     def add_tree(self, path: str) -> None:
         """Add a file, or a whole directory tree. Links to directories below it are not entered."""
@@ -118,6 +120,18 @@ class Reserve:
                 is_password = _NAMES_A_PASSWORD.search(content[line_start : match.start()])
                 if name not in self._credentials and not is_password:
                     environ.get(name)  # reading the variable records it
+
+
+def plugin_source(task: Task, args: ModuleOptions, basedir: str) -> str | None:
+    """Return the file of the project that the action plugin of a network module would open for `src`, if any."""
+    name = args.get("src")
+    if not traits_of(task.resolved_action).is_third_party or not isinstance(name, str):
+        return None
+    place = task.role.path if task.role else basedir
+    paths = candidates([place], basedir, "templates", name)
+    return next(
+        (path for path in paths if path.startswith((f"{place}/", f"{basedir}/")) and inputs.is_file(path)), None
+    )
 
 
 def _listed(directory: str) -> list[str]:
