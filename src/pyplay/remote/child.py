@@ -265,11 +265,12 @@ def run_site():
     import site  # noqa: PLC0415  # imported on demand
 
     extra = [path for path in os.environ.get("PYTHONPATH", "").split(os.pathsep) if path]
+    for directory in set(sys.path_importer_cache).difference(sys.path):  # only the standard library stays as it is
+        del sys.path_importer_cache[directory]
     sys.path[:0] = extra
     is_real_user = os.geteuid() == os.getuid() and os.getegid() == os.getgid()
     site.ENABLE_USER_SITE = is_real_user and not os.environ.get("PYTHONNOUSERSITE")
     site.main()
-    sys.path_importer_cache.clear()
 
 
 # -- programs -----------------------------------------------------------------------------------------------------

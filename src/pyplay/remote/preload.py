@@ -13,6 +13,8 @@ TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
     from typing import Any
 
+SITE_MODULES = ["site", "encodings.utf_8_sig"]  # the codec is that of `.pth` files
+
 
 class Module:
     """A module as the controller describes it. `shipping.build.BuiltModule` explains the fields of the description.
@@ -52,7 +54,7 @@ def preload(module: Module, sources: "Any", imported: dict) -> None:
         return
     module.preloaded = True
     if not module.has_version_conflict:
-        for name in module.imports + (["site"] if module.needs_site else []):
+        for name in module.imports + (SITE_MODULES if module.needs_site else []):
             try:
                 __import__(name)
             except BaseException:  # the child will hit the same error and report it
