@@ -29,3 +29,23 @@ def test_a_locale_that_is_not_installed_is_replaced(pyplay):
 
 def test_null_is_written_out(pyplay):
     assert output(pyplay, "echo $VALUE", {"VALUE": None}) == "None"
+
+
+@pytest.mark.parametrize("action", ["shell", "raw"])
+def test_the_next_task_gets_the_python_that_a_shim_now_chooses(pyplay, action):
+    root = pyplay.root
+    pyplay.write(
+        {"shims/python3": f'#!/bin/sh\nexec "{root}/$(cat "{root}/data/version")" "$@"\n', "data/version": "old"}
+    )
+    (root / "shims/python3").chmod(0o755)
+    for name in ("old", "new"):
+        (root / name).symlink_to(sys.executable)
+    tasks = [
+        {"ping": None},
+        {action: f'echo new >"{root}/data/version"', "changed_when": False},
+        {"setup": {"gather_subset": ["!all", "!min", "python"]}},
+        {"assert": {"that": "ansible_facts.python.executable | basename == 'new'"}},
+    ]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+    done = pyplay("site.yml", "-e", json.dumps({"ansible_python_interpreter": f"{root}/shims/python3"}))
+    assert done.code == 0, done.out + done.err

@@ -5,14 +5,16 @@ Ansible starts a shell, sudo and Python for each task. The Runner has done that 
 | what | from |
 |---|---|
 | environment, umask, limits, priority, working directory | the shell's start-up files |
-| with become: the same, and groups and the right to become | PAM, sudo, the user database |
+| which Python it is | a *launcher*, such as `env python3` or a shim of pyenv, if it was started through one |
+| with become: groups, limits, environment and the right to become | PAM, sudo, the user database |
 | time zone, locale, name services, libraries | the C library, which caches them |
 | imported modules | Python's own files |
 
 The last three read fixed files. A start-up file can read anything, so it is not guessed at: the shell is started with
 `-x`, and its *trace* says what it did. The login has changed if a later trace differs. To make that cheap, the shell is
 traced again only if a path in the trace has changed, or if a task has reported a change, and only for a call that can
-see the result. What the start-up files write themselves is no reason to trace them again.
+see the result. What the start-up files write themselves is no reason to trace them again. A launcher can read anything
+too, so the traced shell ends by asking it for its Python.
 
 What sshd sets up for a connection lasts as long as that connection, as under Ansible. Python 3.6 and up.
 """
@@ -79,7 +81,7 @@ CLOCK_TICK = 0.01
 class Login:
     """The login that started the Runner. The arguments come from `shipping.login.describe_login`."""
 
-    def __init__(self, *, become: bool, shell: "str | None", profile: bool) -> None:
+    def __init__(self, *, become: bool, shell: "str | None", profile: bool, launcher: str = "") -> None:
         self._become = become
         self._files = [sys.executable, os.__file__, *LIBRARY_FILES]
         self._shell = []
@@ -91,11 +93,14 @@ class Login:
         if shell is not None:
             self._shell = [shell or own_shell(become=become), *(["-l"] if profile else [])]
             self._files += [os.path.expanduser(path) for path in STARTUP_FILES + (PROFILES if profile else ())]
+        self._launcher = launcher
+        if launcher and not self._shell:
+            self._shell = ["/bin/sh"]
         self._directory = os.environ.get("PWD", "/")
         self._inode = stamps_of([self._directory])[0][1:3]
         self._changes = None
         self._is_stale = False
-        self._state, self._trace = self._read_state(), trace_shell(self._shell)
+        self._state, self._trace = self._read_state(), trace_shell(self._shell, launcher)
         self._is_opaque = bool(self._shell) and not is_transparent(self._trace)
         self._fixed = Watch(set(self._state))
         self._traced = self._watch_trace()
@@ -145,11 +150,11 @@ class Login:
 
     def _trace_differs(self) -> bool:
         """Whether the shell now starts differently. A line that differs every time, as with `$$`, does not count."""
-        trace = trace_shell(self._shell)
+        trace = trace_shell(self._shell, self._launcher)
         # The commands of a pipeline are traced in any order.
         if sorted(trace) == sorted(self._trace):
             return False
-        again = trace_shell(self._shell)
+        again = trace_shell(self._shell, self._launcher)
         steady = set(trace).intersection(again)
         return len(trace) != len(self._trace) or not steady.issubset(self._trace)
 
@@ -271,12 +276,12 @@ def paths_in(trace: list) -> set:
     return paths.union(os.path.dirname(path) for path in paths)
 
 
-def trace_shell(shell: list) -> list:
-    """Start `shell` as a login does. Return the lines of its trace and of its resulting environment."""
+def trace_shell(shell: list, command: str) -> list:
+    """Start `shell` as a login does. Return the lines of its trace, its environment and the output of `command`."""
     if not shell:
         return []
     can_trace = os.path.basename(shell[0]) in TRACING_SHELLS
-    argv = shell + (["-xc", "export -p; umask"] if can_trace else ["-c", "env; umask"])
+    argv = shell + (["-xc", "export -p; umask; " + command] if can_trace else ["-c", "env; umask; " + command])
     environment = {name: value for name, value in os.environ.items() if name.startswith(GIVEN_VARIABLES)}
     environment["BASH_XTRACEFD"] = "9"  # start-up files often silence standard error
     reader, writer = os.pipe()

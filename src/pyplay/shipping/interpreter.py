@@ -14,7 +14,7 @@ import secrets
 import shlex
 from typing import TYPE_CHECKING
 
-from pyplay.connection.shells import quoted_path
+from pyplay.connection.shells import command_line, quoted_path
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, TOO_OLD
 from pyplay.startup.dataclass import dataclass
@@ -32,6 +32,7 @@ LAST_RESORT = "/usr/bin/python3"
 """The fallback if none of the configured candidates exists, as in ansible-core."""
 
 _FLAGS = "-I -S -Xutf8 -c"  # file names and arguments are UTF-8 under any locale
+_PRINT_EXECUTABLE = "import sys; print(sys.executable)"
 _SHELL_SAFE = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
 _SHIM_VARIABLES = ("PYENV_VERSION", "ASDF_PYTHON_VERSION", "MISE_PYTHON_VERSION")
 AUTOMATIC = frozenset({"", "auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
@@ -100,6 +101,13 @@ def _exec_line(interpreter: str, rest: str) -> str:
         program, arguments = interpreter, []
     words = f"{quoted_path(program)} {shlex.join(arguments)}"
     return f"test -f {path} && exec {path} {rest}; exec {words} {rest}"
+
+
+def launcher_probe(requested: str | None, started: Interpreter) -> str:
+    """Return a command line that prints which Python `requested` leads to, or "" if that is not a matter of choice."""
+    if requested is None or started.discovered or requested == started.path:
+        return ""
+    return command_line(["/bin/sh", "-c", _exec_line(requested, f'{_FLAGS} "$0"'), _PRINT_EXECUTABLE], "sh")
 
 
 def under_environment(interpreter: str | None, environment: Mapping[str, str]) -> str | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, TypedDict
+from typing import TYPE_CHECKING, NotRequired, TypedDict
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -31,6 +31,7 @@ class LoginDescription(TypedDict):
     become: bool
     shell: str | None  # "" for the shell of the Runner's user; None if no shell of that user has read start-up files
     profile: bool  # whether that shell was a login shell
+    launcher: NotRequired[str]  # see `interpreter.launcher_probe`
 
 
 def describe_login(become: BecomeOptions | None, shell: str, *, over_ssh: bool) -> LoginDescription:

@@ -308,9 +308,9 @@ class TaskRemote:
         return self._device
 
     def _count_change(self) -> None:
-        """Make the task's next call check its login, as the next task would."""
+        """Make the next call check its login."""
         changes, request = self._context.changes, self._request
-        if not request.check_mode and request.task.changed_when != (False,):
+        if not request.check_mode:
             changes[request.target] = changes.get(request.target, 0) + 1
 
     def action_plugin(self) -> Action | None:
@@ -366,6 +366,7 @@ class TaskRemote:
             connection = await self._connect(destination)
             await self._close_blocking_runners("raw", {"_raw_params": command}, destination)
             learn_url_logins(self._secrets, command)
+            self._count_change()
             self._access.before_call()
             self._request.sent.append(CallStatus(CallState.SENT))
             from pyplay.tasks.raw_commands import RawCommand, named_shell  # noqa: PLC0415
