@@ -49,4 +49,5 @@ class WorkerInputs:
     mode: RunMode | Callable[[], RunMode]
     needs_addresses: bool = True
     view: inputs.InputView = field(default_factory=inputs.view)
+    has_action_plugins: bool = False  # whether a task that is known so far needs one
     vars_plugins: VarsPlugins | None = None  # inherited through a fork, with their cached results

@@ -22,6 +22,7 @@ SHARED = (
     "datetime",
     "json",
     "pathlib",
+    "yaml",
     "pyplay.inventory.model",
     "pyplay.playbook.workspace",
     "pyplay.shipping.search",

@@ -6,7 +6,6 @@ Importing this module imports the worker code, so the controller does not import
 from __future__ import annotations
 
 import functools
-import importlib
 import os
 import pickle
 from contextlib import contextmanager
@@ -17,6 +16,7 @@ from pyplay.actions.registry import find_action
 from pyplay.executor.forecast import actions_of, will_connect, will_talk
 from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
+from pyplay.executor.preload import import_all
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import fork_on_demand
@@ -52,6 +52,14 @@ HOST_ACCESS_MODULES = (
 )
 """The modules that `HostAccess` and `TaskRemote` import when the first task contacts a host."""
 
+ACTION_PLUGIN_MODULES = (
+    "pyplay.plugins.api.ansible.plugins.action",
+    "pyplay.plugins.api.ansible.plugins.loader",
+    "pyplay.plugins.tasks.runtime",
+    "pyplay.plugins.tasks.warm.server",
+)
+"""The modules that the workers and the fork server import for the first action plugin."""
+
 
 def unpack(log: int, inputs_fd: int) -> RunWorker:
     """Call `set_up` with the inputs pickled in `inputs_fd`. Both arguments are file descriptors."""
@@ -64,7 +72,7 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     """Return the worker's main function for `inputs`. `log` is the file descriptor of the log of variable changes.
 
     Optional code is imported here if this run will probably need it: the run's actions, the code that sends modules to
-    hosts, and asyncssh.
+    hosts, asyncssh, and the code that runs plugins. No plugin's own code runs here.
     """
     outside.install(inputs.view)
     limits.install(inputs.settings)
@@ -74,6 +82,10 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     for name in actions_of(inputs):
         find_action(name)
     load_for_hosts(contacts_host=will_talk(inputs), connects=will_connect(inputs))
+    if inputs.has_action_plugins or setup.plugins.has_directories:
+        setup.plugins.plugin_env()
+    if inputs.has_action_plugins:
+        import_all(*ACTION_PLUGIN_MODULES)
     setup.fork_server = fork_server_for(lambda: setup)
     return partial(run_worker, setup=setup)
 
@@ -92,11 +104,10 @@ def fork_server_for(setup: Callable[[], WorkerSetup]) -> socket.socket:
 def load_for_hosts(*, contacts_host: bool, connects: bool) -> None:
     """Import the code for sending modules to hosts if `contacts_host`, and the SSH client if `connects`."""
     if contacts_host:
-        for name in HOST_ACCESS_MODULES:
-            importlib.import_module(name)
+        import_all(*HOST_ACCESS_MODULES)
     if connects:
         with _without_compilers():
-            importlib.import_module("pyplay.connection.ssh.transport")
+            import_all("pyplay.connection.ssh.transport")
 
 
 @contextmanager

@@ -79,6 +79,7 @@ def run_playbooks(
         progress=console.screen is not None or project.settings.show_per_host_start,
         mode=mode,
         needs_addresses=needs_addresses,
+        has_action_plugins=any(map(project.search.action_plugin, loader.tasks.values())),
         vars_plugins=project.vars_plugins,
     )
     codec = ValueCodec(loader.plays.values(), loader.roles.values(), loader.tasks.values())

@@ -64,7 +64,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         )
         self._plugin_env = plugin_env
         self._on_warning = on_warning
-        self._directories: list[str] = []
+        self.directories: list[str] = []
         self._pending: list[str] = []
         self._last: list[str] = []
         self._functions: dict[str, Callable[..., Any]] = {}
@@ -76,8 +76,8 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         If `last` is true, it is also searched after those that are added later.
         """
         with self._lock:
-            if directory not in self._directories and inputs.is_dir(directory):
-                self._directories.append(directory)
+            if directory not in self.directories and inputs.is_dir(directory):
+                self.directories.append(directory)
                 (self._last if last else self._pending).append(directory)
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
@@ -295,6 +295,11 @@ class UserPlugins:
             for directory in getattr(self._settings, f"{table.kind}_plugins", None) or ():
                 table.add_directory(str(directory), last=True)
         self._add_utils([str(path) for path in getattr(self._settings, "module_utils", None) or ()])
+
+    @property
+    def has_directories(self) -> bool:
+        """Whether there is a directory of filters, tests or lookups."""
+        return any(table.directories for table in self._tables())
 
     @property
     def may_have_run(self) -> bool:

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 
 class PluginCode:
-    """A compiled plugin. Creating this object runs none of the plugin's code. Raises PlaybookError.
+    """A plugin's source. Creating this object runs none of the plugin's code. Raises PlaybookError.
 
     `definitions` holds the plugin's documented options once it has been loaded.
     """
@@ -42,14 +42,18 @@ class PluginCode:
         self.file, self.plugin_env = file, plugin_env
         with report_load_errors(file):
             self.source = inputs.read_bytes(file.path)
-            self._code = _compiled(self.source, file.path)
         self.definitions: Mapping[str, Any] | None = None
+
+    def compiled(self) -> CodeType:
+        """Return the plugin's code, which later forks inherit. Raises PlaybookError."""
+        with report_load_errors(self.file):
+            return _compiled(self.source, self.file.path)
 
     def fresh(self, importer: Importer | None = None) -> LoadedPlugin:
         """Execute the plugin in a new module, so that it shares no state with earlier calls. Raises PlaybookError."""
         file = self.file
         with report_load_errors(file):
-            module = self._run(self._code, importer)
+            module = self._run(self.compiled(), importer)
             if self.definitions is None:
                 self.definitions = self.plugin_env.options(file.kind, file.name, module, file.path)
             return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.plugin_env)
@@ -91,7 +95,7 @@ class PluginCode:
         return (importer or self.plugin_env.importer).load_code(code, name, name.rpartition(".")[0])
 
 
-@cache  # a fork inherits the code
+@cache
 def _compiled(source: bytes, path: str) -> CodeType:
     return compile(source, path, "exec", dont_inherit=True)
 

@@ -138,6 +138,7 @@ class PluginRuntime:
     def _load_with_options(self, file: PluginFile, seconds: float) -> PluginCode:
         """Return a plugin with its documented options, which are read in a trial process. Raises AuthorError."""
         code = PluginCode(file, self._plugin_env())
+        code.compiled()
         with _trial(code) as trial:
             is_harmless = trial("imports_are_harmless", seconds)
             definitions = code.definitions = trial("documented_options", seconds)

@@ -140,6 +140,7 @@ class _Server:
             replica = self._replica
             with suppress(AuthorError):  # each call of the plugin will report it
                 code = PluginCode(file, replica.plugins.plugin_env())
+                code.compiled()
                 if code.imports_are_harmless(replica.settings.plugin_timeout):
                     listener.send(b".")
                     _Server(listener, replica, file).run()
