@@ -127,6 +127,36 @@ class LazyMap(dict[Any, Any]):
         return dict, (list(self.items()),)
 
 
+class LazyCopy(LazyMap):
+    """A deep copy of a dict, which copies each value when it is first read. The values stay unrendered."""
+
+    __slots__ = ()
+
+    def __new__(cls, *args: Any, **kwargs: Any) -> Any:
+        """Return a plain dict, for a plugin that calls `type(value)(…)`."""
+        return RAW_MAP(*args, **kwargs)
+
+    @classmethod
+    def of(cls, original: dict[Any, Any], copy: Render) -> LazyCopy:
+        """Return a copy of `original`. `copy` returns an equal deep copy of one value."""
+        originals = {id(value): value for value in original.values()}
+        self = RAW_MAP.__new__(cls)
+        LazyMap.__init__(self, lambda value: copy(value) if id(value) in originals else value, dict(original))
+        return self
+
+    def copy(self) -> Any:
+        """Return a plain dict that shares its values with this one."""
+        return dict(self.items())
+
+    def __eq__(self, other: object) -> bool:
+        return RAW_MAP.__eq__(self, other if type(other) is LazyCopy else _rendered(other))
+
+    __hash__ = None
+
+
+LazyCopy.__name__ = "dict"  # some libraries, such as jmespath, know a value's type by its name
+
+
 class LazyList(list[Any]):
     """A list whose elements are rendered on access."""
 

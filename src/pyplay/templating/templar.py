@@ -23,7 +23,7 @@ from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.templating.context import NameView, VarsView
 from pyplay.templating.identity import IDENTITIES
-from pyplay.templating.lazy import LazyList, LazyMap
+from pyplay.templating.lazy import LazyCopy, LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.memo import INPUTS, RawValues, note_hostvars, note_impure
 from pyplay.templating.noted_reads import NOTED_MAPS
@@ -53,7 +53,7 @@ _LOGIN_PASSWORDS = frozenset(
     f"ansible_{use}{word}" for use in ("", "ssh_", "become_", "sudo_", "su_") for word in ("pass", "password")
 )
 _DEPRECATED_NAMES = {"play_hosts": "play-hosts", "vars": "vars-dictionary"}
-_MAPS = (dict, SourceMap)
+_MAPS = (dict, SourceMap, LazyCopy)
 _LISTS = (list, SourceList)
 
 

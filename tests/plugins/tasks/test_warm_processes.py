@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import time
 from textwrap import dedent, indent
@@ -239,3 +240,46 @@ def test_a_variable_can_give_a_plugin_the_invocation_of_its_modules(play) -> Non
         "assert 'invocation' in self._execute_module('ping', {})",
         "- {probe: , vars: {ansible_inject_invocation: true}}",
     )
+
+
+@pytest.fixture
+def fabric(pyplay) -> None:
+    """Define `fabric.devices`, a large table."""
+    devices = {
+        f"d{n}": {"ports": [[port] for port in range(48)], "name": "{{ inventory_hostname }}"} for n in range(60)
+    }
+    pyplay.write({"group_vars/all.json": json.dumps({"fabric": {"devices": devices}})})
+
+
+@pytest.mark.usefixtures("fabric")
+@pytest.mark.parametrize(
+    "entry",
+    ["t['d1']", "t.get('d1')", "list(t.values())[1]", "dict(t)['d1']", "t.copy()['d1']", "copy.copy(t)['d1']"],
+)
+def test_a_change_to_a_large_table_lasts_until_the_end_of_the_loop(play, entry) -> None:
+    play(f"""
+        import copy
+        t = task_vars['fabric']['devices']
+        {entry}['ports'][0].append(args['n'])
+        return {{'seen': t['d1']['ports'][0]}}
+    """, """
+        - {probe: {n: "{{ item }}"}, loop: [1, 2], register: looped}
+        - {probe: {n: 3}, register: after}
+        - assert: {that: "looped.results[-1].seen == [0, 1, 2] and after.seen == [0, 3]"}
+    """)  # fmt: skip
+
+
+@pytest.mark.usefixtures("fabric")
+@pytest.mark.parametrize("environ", [{}, {"PYPLAY_COMPAT": "2.18"}])
+def test_a_large_table_can_be_dumped_and_rendered(play, environ) -> None:
+    play(f"""
+        import pickle, yaml
+        table = task_vars['fabric']['devices']
+        assert (type(table) is dict) == {bool(environ)}
+        with open('group_vars/all.json') as file:
+            written = json.load(file)['fabric']['devices']
+        assert table == written == json.loads(json.dumps(table)) == yaml.safe_load(yaml.safe_dump(table))
+        assert pickle.loads(pickle.dumps(table)) == type(table)(table) == written
+        assert self._templar.template(table)['d2']['name'] == 'a'
+        assert self._templar.evaluate_expression(trust_as_template('fabric.devices.d3.name | length')) == 1
+    """, "- probe:", **environ)  # fmt: skip

@@ -10,13 +10,13 @@ from __future__ import annotations
 import copy
 from typing import TYPE_CHECKING, Any, Self, cast
 
+from pyplay.plugins.api.tables import MAPS, MIN_ENTRIES, SCALARS, is_large_table
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceList, SourceMap, Trusted
+from pyplay.source.text import SourceList
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
-from pyplay.templating.atoms import ATOMS
 from pyplay.templating.context import NameView, ScopeContext, VarsView
 from pyplay.templating.guarded import GuardedDict, GuardedList
-from pyplay.templating.lazy import RAW_MAP, LazyMap
+from pyplay.templating.lazy import RAW_MAP, LazyCopy, LazyMap
 from pyplay.templating.scope import MISSING, ScopeWrapper
 from pyplay.templating.values import defined_members
 from pyplay.variables.magic import FALLBACKS
@@ -27,9 +27,6 @@ if TYPE_CHECKING:
     from pyplay.plugins.api.managers import InventoryManager
     from pyplay.source.shapes import Variables
     from pyplay.templating.scope import Scope
-
-_SCALARS = ATOMS | {Trusted}
-_MAPS = frozenset({dict, SourceMap})
 
 
 class _Unread(str):
@@ -149,7 +146,7 @@ class TaskVars(_Variables):
                 return _InnerVars(view, read)
             raw = scope.get(name)
             check(raw)
-            return decrypted_copy(raw, templar)
+            return _copy_variable(raw, templar)
 
         return cls(view, read)
 
@@ -164,9 +161,9 @@ class TaskVars(_Variables):
         return {
             name: value
             for name, value in self.touched().items()
-            if type(value) in (dict, list)
+            if type(value) in (dict, list, LazyCopy)
             and scope.is_constant(name)
-            and value != decrypted_copy(scope.get(name), templar)
+            and value != _copy_variable(scope.get(name), templar)
         }
 
     def _names(self) -> Iterable[str]:
@@ -265,17 +262,27 @@ def touched_variables(variables: Variables | None) -> Variables:
     return variables.touched() if isinstance(variables, TaskVars) else variables or {}
 
 
+def _copy_variable(value: Any, templar: Any) -> Any:
+    """Like `decrypted_copy`, but an entry of a large table is copied only when it is read."""
+    if value.__class__ in MAPS and not templar.environment.accepts_legacy_syntax:
+        if len(value) < MIN_ENTRIES:
+            return {key: _copy_variable(member, templar) for key, member in value.items()}
+        if is_large_table(value):
+            return LazyCopy.of(value, lambda entry: decrypted_copy(entry, templar))
+    return decrypted_copy(value, templar)
+
+
 def decrypted_copy(value: Any, templar: Any) -> Any:
     """Return a deep copy of an unrendered value. Vault values are decrypted, and are masked in all later output."""
     # A table may have a million members, so the usual classes are tested first, and spare a call.
     kind = value.__class__
-    if kind is SourceList or kind is list or (kind not in _MAPS and is_list(value)):
-        return [each if each.__class__ in _SCALARS else decrypted_copy(each, templar) for each in value]
-    if kind not in _MAPS and isinstance(value, (NameView, _Variables)):
+    if kind is SourceList or kind is list or (kind not in MAPS and is_list(value)):
+        return [each if each.__class__ in SCALARS else decrypted_copy(each, templar) for each in value]
+    if kind not in MAPS and isinstance(value, (NameView, _Variables)):
         return for_plugin(value)
-    if kind in _MAPS or is_map(value):
+    if kind in MAPS or is_map(value):
         return {
-            key: each if each.__class__ in _SCALARS else decrypted_copy(each, templar) for key, each in value.items()
+            key: each if each.__class__ in SCALARS else decrypted_copy(each, templar) for key, each in value.items()
         }
     if isinstance(value, Secret):
         templar.environment.secrets.add(value)
