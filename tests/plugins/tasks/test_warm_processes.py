@@ -283,3 +283,28 @@ def test_a_large_table_can_be_dumped_and_rendered(play, environ) -> None:
         assert self._templar.template(table)['d2']['name'] == 'a'
         assert self._templar.evaluate_expression(trust_as_template('fabric.devices.d3.name | length')) == 1
     """, "- probe:", **environ)  # fmt: skip
+
+
+def test_only_a_plugin_with_foreign_imports_gets_a_server_of_its_own(play, pyplay) -> None:
+    plugin = """
+import os
+from ansible.plugins.action import ActionBase
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        return {"server": os.getppid()}
+"""
+    imports = {
+        "plain": "import csv, yaml",
+        "shims": "from ansible.module_utils.basic import AnsibleModule",
+        "library": "import library",
+        "utils": "from ansible.module_utils import mine",
+    }
+    pyplay.write({f"action_plugins/{name}.py": line + plugin for name, line in imports.items()})
+    pyplay.write({"module_utils/mine.py": ""})
+    play("", """
+        - {plain: , register: a}
+        - {library: , register: b}
+        - {utils: , register: c}
+        - {shims: , register: d}
+        - assert: {that: ["a.server == d.server", "[a.server, b.server, c.server] | unique | length == 3"]}
+    """)  # fmt: skip

@@ -140,6 +140,10 @@ class Importer:
         with self._lock:
             return self.module(full)
 
+    def is_users_module(self, name: str) -> bool:
+        """Whether the module `name` comes from one of the user's `module_utils` directories."""
+        return name.startswith(_UTILS) and (self._file(name) or "").startswith(tuple(self.module_utils))
+
     def lacking(self, name: str, member: str) -> str:
         """Return the name in `ansible.*` that keeps plugins from importing `name` and its `member`, or ""."""
         try:

@@ -48,9 +48,7 @@ class CodeCache:
 
     def _of_module(self, name: str) -> CodeType | None:
         """Return the code of a module that must be executed anew, or None if its members can be shared."""
-        is_private = name.startswith(COLLECTIONS_PACKAGE) or name in _STATEFUL
-        if name.startswith("ansible.module_utils.") and not is_private:
-            is_private = (self.shared._file(name) or "").startswith(tuple(self.shared.module_utils))
+        is_private = name.startswith(COLLECTIONS_PACKAGE) or name in _STATEFUL or self.shared.is_users_module(name)
         path = self.shared._file(name) if is_private else None
         return None if path is None else self.of_file(path)
 

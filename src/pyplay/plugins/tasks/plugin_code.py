@@ -11,9 +11,11 @@ import signal
 import sys
 import threading
 from functools import cache
+from importlib.util import find_spec
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.loading.class_plugins import (
     CLASS_NAMES,
@@ -23,6 +25,7 @@ from pyplay.plugins.loading.class_plugins import (
     report_load_errors,
 )
 from pyplay.source import inputs
+from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -58,12 +61,31 @@ class PluginCode:
                 self.definitions = self.plugin_env.options(file.kind, file.name, module, file.path)
             return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.plugin_env)
 
+    def has_foreign_imports(self) -> bool:
+        """Whether `import_libraries` would run code of a project, a collection or a library that is not loaded yet."""
+        return any(self._is_foreign(name) for node in self._imports for name in _imported_names(node))
+
+    def _is_foreign(self, name: str) -> bool:
+        package = name.partition(".")[0]
+        if package in ("", COLLECTIONS_PACKAGE):
+            return True
+        if package == "ansible":
+            return self.plugin_env.importer.is_users_module(name)
+        return package not in sys.stdlib_module_names and package not in sys.modules and find_spec(package) is not None
+
+    @cached_property
+    def _imports(self) -> list[ast.Import | ast.ImportFrom]:
+        """The imports at the top level of the file, including those directly inside a top-level `try`."""
+        tree = ast.parse(self.source, self.file.path)
+        nodes = (node for top in tree.body for node in (top.body if isinstance(top, ast.Try) else [top]))
+        return [node for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))]
+
     def import_libraries(self) -> bool:
         """Run the file's top-level imports, so that later calls find the libraries loaded.
 
         Returns False if an import raised anything other than ImportError.
         """
-        for node in _top_imports(ast.parse(self.source, self.file.path)):
+        for node in self._imports:
             try:
                 self._run(compile(ast.Module([node], []), self.file.path, "exec", dont_inherit=True))
             except ImportError:
@@ -100,10 +122,12 @@ def _compiled(source: bytes, path: str) -> CodeType:
     return compile(source, path, "exec", dont_inherit=True)
 
 
-def _top_imports(tree: ast.Module) -> list[ast.stmt]:
-    """Return the imports at the top level of a file, including those directly inside a top-level `try`."""
-    nodes = (node for top in tree.body for node in (top.body if isinstance(top, ast.Try) else [top]))
-    return [node for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))]
+def _imported_names(node: ast.Import | ast.ImportFrom) -> list[str]:
+    """Return the names of the modules that a statement may import. A relative one starts with a dot."""
+    if isinstance(node, ast.Import):
+        return [alias.name for alias in node.names]
+    module = "." * node.level + (node.module or "")
+    return [module, *(f"{module}.{alias.name}" for alias in node.names)]
 
 
 def _process_state() -> tuple[Any, ...]:

@@ -1,6 +1,6 @@
 """Run action plugins in *warm processes*, which keep imports and compiled templates from one call to the next.
 
-    zygote ── fork server ── fork server of one plugin ── warm process ←→ worker
+    zygote ── fork server ── [fork server of one plugin] ── warm process ←→ worker
 
 - `server`: imports a plugin's libraries once for the whole run, and forks the processes. It has no threads.
 - `process`: serves one plugin for one worker, a call at a time. It has its own copy of the run's variables (`replica`),

@@ -1,9 +1,12 @@
 """The fork servers, which start the warm processes of all workers.
 
-The zygote forks the first server when a worker first needs it. That one never runs a plugin's code. For each plugin it
-forks another server, which imports the plugin's libraries. An import that hangs or crashes therefore affects no other
-plugin. If the imports change the process, as by setting an environment variable, that server exits, and each call
-imports them by itself. If they do not, the next plugin's server is forked from it, so shared libraries load only once.
+The zygote forks the first server when a worker first needs it. That one serves the plugins that import only the
+standard library, the shims and what pyplay has loaded.
+
+For any other plugin it forks a further server, which imports the plugin's libraries. An import that hangs or crashes
+therefore affects no other plugin. If the imports change the process, as by setting an environment variable, that server
+exits, and each call imports them by itself. If they do not, the next plugin's server is forked from it, so shared
+libraries load only once.
 
 A server's *listener* is one end of a socket pair. A worker connects by sending a new socket through the other end, the
 server's *address*. No other program can reach it, and the server ends when the last copy of its address is closed.
@@ -17,6 +20,7 @@ import selectors
 import signal
 import socket
 from contextlib import suppress
+from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
@@ -66,6 +70,7 @@ class _Server:
         self._selector = selectors.PollSelector()  # unlike epoll, a fork does not share it
         self._selector.register(listener, selectors.EVENT_READ)
         self._branches: dict[PluginFile, _Branch] = {}
+        self._serves = cache(self._adopt)
         self._pids: dict[Channel, int] = {}  # the warm process that each connection has asked for
 
     def run(self) -> None:
@@ -118,12 +123,24 @@ class _Server:
                 self._pids[client] = self._fork(lambda: WarmProcess(file, self._replica, channel, output).serve())
                 client.send(self._pids[client])
             else:
-                client.send(None, [] if file == self._file else [self._branch_for(file).address.fileno()])
+                client.send(None, [] if self._serves(file) else [self._branch_for(file).address.fileno()])
         except OSError as error:
             client.send(error)
         finally:
             while client.descriptors:
                 os.close(client.descriptors.pop())
+
+    def _adopt(self, file: PluginFile) -> bool:
+        """Prepare to start the processes of `file`. Return False if they need another server."""
+        if self._file is not None:
+            return file == self._file
+        with suppress(AuthorError):  # each call of the plugin will report it
+            code = PluginCode(file, self._replica.plugins.plugin_env())
+            code.compiled()
+            if code.has_foreign_imports():
+                return False
+            code.import_libraries()
+        return True
 
     def _branch_for(self, file: PluginFile) -> _Branch:
         """Return the server that has the libraries of `file`, or that knows which one has."""
