@@ -2,6 +2,7 @@
 
 import os
 import pwd
+import sys
 from pathlib import Path
 
 import pytest
@@ -94,3 +95,14 @@ def test_a_file_that_no_trace_shows_is_noticed_after_a_change(home) -> None:
     assert not login.has_changed(0)
     (home / "data/value").write_text("2")
     assert login.has_changed(1)
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only an ELF file is known to be Python itself")
+def test_a_real_python_is_not_started_until_another_comes_first_in_the_path(home, monkeypatch) -> None:
+    (home / "data/python3").symlink_to(sys.executable)
+    monkeypatch.setenv("PATH", f"{home}/shims:{home}/data")
+    login = Login(become=False, shell=None, profile=False, launcher=["python3", "echo >>~/data/starts"])
+    assert not any(login.has_changed(changes) for changes in range(3))
+    assert not (home / "data/starts").exists()
+    (home / "shims/python3").symlink_to(sys.executable)
+    assert login.has_changed(3)

@@ -49,3 +49,13 @@ def test_the_next_task_gets_the_python_that_a_shim_now_chooses(pyplay, action):
     pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
     done = pyplay("site.yml", "-e", json.dumps({"ansible_python_interpreter": f"{root}/shims/python3"}))
     assert done.code == 0, done.out + done.err
+
+
+def test_the_next_task_gets_the_environment_that_a_wrapper_now_sets(pyplay):
+    root = pyplay.root
+    pyplay.write({"bin/wrapper": f'#!/bin/sh\n. "{root}/data/env"; exec "{sys.executable}" "$@"\n', "data/env": ""})
+    (root / "bin/wrapper").chmod(0o755)
+    tasks = [{"shell": "echo export VALUE=new >data/env"}, {"shell": 'test "$VALUE" = new'}]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+    done = pyplay("site.yml", "-e", json.dumps({"ansible_python_interpreter": f"{root}/bin/wrapper"}))
+    assert done.code == 0, done.out + done.err

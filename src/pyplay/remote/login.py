@@ -5,7 +5,7 @@ Ansible starts a shell, sudo and Python for each task. The Runner has done that 
 | what | from |
 |---|---|
 | environment, umask, limits, priority, working directory | the shell's start-up files |
-| which Python it is | a *launcher*, such as `env python3` or a shim of pyenv, if it was started through one |
+| which Python it is | a *launcher*, such as a shim of pyenv, if it was started through one |
 | with become: groups, limits, environment and the right to become | PAM, sudo, the user database |
 | time zone, locale, name services, libraries | the C library, which caches them |
 | imported modules | Python's own files |
@@ -81,7 +81,7 @@ CLOCK_TICK = 0.01
 class Login:
     """The login that started the Runner. The arguments come from `shipping.login.describe_login`."""
 
-    def __init__(self, *, become: bool, shell: "str | None", profile: bool, launcher: str = "") -> None:
+    def __init__(self, *, become: bool, shell: "str | None", profile: bool, launcher: "list | None" = None) -> None:
         self._become = become
         self._files = [sys.executable, os.__file__, *LIBRARY_FILES]
         self._shell = []
@@ -93,14 +93,18 @@ class Login:
         if shell is not None:
             self._shell = [shell or own_shell(become=become), *(["-l"] if profile else [])]
             self._files += [os.path.expanduser(path) for path in STARTUP_FILES + (PROFILES if profile else ())]
-        self._launcher = launcher
-        if launcher and not self._shell:
-            self._shell = ["/bin/sh"]
+        self._probe = ""
+        if launcher:
+            program, probe = launcher
+            places = places_of(program)
+            self._files += places
+            if not are_real_pythons(places):
+                self._probe, self._shell = probe, self._shell or ["/bin/sh"]
         self._directory = os.environ.get("PWD", "/")
         self._inode = stamps_of([self._directory])[0][1:3]
         self._changes = None
         self._is_stale = False
-        self._state, self._trace = self._read_state(), trace_shell(self._shell, launcher)
+        self._state, self._trace = self._read_state(), trace_shell(self._shell, self._probe)
         self._is_opaque = bool(self._shell) and not is_transparent(self._trace)
         self._fixed = Watch(set(self._state))
         self._traced = self._watch_trace()
@@ -150,11 +154,11 @@ class Login:
 
     def _trace_differs(self) -> bool:
         """Whether the shell now starts differently. A line that differs every time, as with `$$`, does not count."""
-        trace = trace_shell(self._shell, self._launcher)
+        trace = trace_shell(self._shell, self._probe)
         # The commands of a pipeline are traced in any order.
         if sorted(trace) == sorted(self._trace):
             return False
-        again = trace_shell(self._shell, self._launcher)
+        again = trace_shell(self._shell, self._probe)
         steady = set(trace).intersection(again)
         return len(trace) != len(self._trace) or not steady.issubset(self._trace)
 
@@ -234,6 +238,26 @@ def own_shell(*, become: bool) -> str:
     except KeyError:
         shell = ""
     return shell or os.environ.get("SHELL") or "/bin/sh"
+
+
+def places_of(program: str) -> list:
+    """Return the paths at which a shell looks for `program`."""
+    if "/" in program:
+        return [os.path.expanduser(program)]
+    return [os.path.join(directory, program) for directory in os.get_exec_path()]
+
+
+def are_real_pythons(paths: list) -> bool:
+    """Whether some of `paths` exist, and each of those is Python's own program rather than a launcher."""
+    programs = {os.path.realpath(path) for path in paths if os.path.exists(path)}
+    try:
+        for path in programs:
+            with open(path, "rb") as file:
+                if file.read(4) != b"\x7fELF" or not os.path.basename(path).startswith("python"):
+                    return False
+    except OSError:
+        return False
+    return bool(programs)
 
 
 def stamps_of(paths: list) -> list:

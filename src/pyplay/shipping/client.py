@@ -22,12 +22,12 @@ from pyplay.shipping.bytecode import BYTECODE
 from pyplay.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.shipping.interpreter import (
     CANDIDATES,
+    describe_launcher,
     explain_early_exit,
     explain_process_limit,
     explain_restricted_login,
     hit_process_limit,
     interpreter_command,
-    launcher_probe,
     never_ran,
     new_marker,
     parse_hello,
@@ -330,7 +330,7 @@ class RunnerClient:
             interpreter,
             self._host,
             self._address,
-            login={**self._login, "launcher": launcher_probe(self._requested_interpreter, interpreter)},
+            login={**self._login, "launcher": describe_launcher(self._requested_interpreter, interpreter)},
             compiled=compiled,
             rest=started.rest,
             limits=self._limits,

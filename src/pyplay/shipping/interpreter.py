@@ -32,7 +32,7 @@ LAST_RESORT = "/usr/bin/python3"
 """The fallback if none of the configured candidates exists, as in ansible-core."""
 
 _FLAGS = "-I -S -Xutf8 -c"  # file names and arguments are UTF-8 under any locale
-_PRINT_EXECUTABLE = "import sys; print(sys.executable)"
+_PRINT_PYTHON = "import posix, sys; print(sys.executable, *posix.environ.items(), sep=chr(10))"
 _SHELL_SAFE = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
 _SHIM_VARIABLES = ("PYENV_VERSION", "ASDF_PYTHON_VERSION", "MISE_PYTHON_VERSION")
 AUTOMATIC = frozenset({"", "auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
@@ -103,11 +103,15 @@ def _exec_line(interpreter: str, rest: str) -> str:
     return f"test -f {path} && exec {path} {rest}; exec {words} {rest}"
 
 
-def launcher_probe(requested: str | None, started: Interpreter) -> str:
-    """Return a command line that prints which Python `requested` leads to, or "" if that is not a matter of choice."""
+def describe_launcher(requested: str | None, started: Interpreter) -> tuple[str, str] | None:
+    """Return the program that `requested` names, and a command line that prints the Python and environment it gives.
+
+    Returns None if `requested` is the path of that Python.
+    """
     if requested is None or started.discovered or requested == started.path:
-        return ""
-    return command_line(["/bin/sh", "-c", _exec_line(requested, f'{_FLAGS} "$0"'), _PRINT_EXECUTABLE], "sh")
+        return None
+    probe = ["/bin/sh", "-c", _exec_line(requested, f'{_FLAGS} "$0"'), _PRINT_PYTHON]
+    return requested.removeprefix("/usr/bin/env "), command_line(probe, "sh")
 
 
 def under_environment(interpreter: str | None, environment: Mapping[str, str]) -> str | None:

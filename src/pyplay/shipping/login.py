@@ -31,7 +31,7 @@ class LoginDescription(TypedDict):
     become: bool
     shell: str | None  # "" for the shell of the Runner's user; None if no shell of that user has read start-up files
     profile: bool  # whether that shell was a login shell
-    launcher: NotRequired[str]  # see `interpreter.launcher_probe`
+    launcher: NotRequired[tuple[str, str] | None]  # see `interpreter.describe_launcher`
 
 
 def describe_login(become: BecomeOptions | None, shell: str, *, over_ssh: bool) -> LoginDescription:

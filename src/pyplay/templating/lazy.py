@@ -152,6 +152,7 @@ class LazyCopy(LazyMap):
         return RAW_MAP.__eq__(self, other if type(other) is LazyCopy else _rendered(other))
 
     __hash__ = None
+    __repr__ = RAW_MAP.__repr__  # `pprint` knows a dict by this method
 
 
 LazyCopy.__name__ = "dict"  # some libraries, such as jmespath, know a value's type by its name

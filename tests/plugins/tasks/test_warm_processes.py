@@ -273,12 +273,13 @@ def test_a_change_to_a_large_table_lasts_until_the_end_of_the_loop(play, entry) 
 @pytest.mark.parametrize("environ", [{}, {"PYPLAY_COMPAT": "2.18"}])
 def test_a_large_table_can_be_dumped_and_rendered(play, environ) -> None:
     play(f"""
-        import pickle, yaml
+        import pickle, pprint, yaml
         table = task_vars['fabric']['devices']
         assert (type(table) is dict) == {bool(environ)}
         with open('group_vars/all.json') as file:
             written = json.load(file)['fabric']['devices']
         assert table == written == json.loads(json.dumps(table)) == yaml.safe_load(yaml.safe_dump(table))
+        assert pprint.pformat(table) == pprint.pformat(written)
         assert pickle.loads(pickle.dumps(table)) == type(table)(table) == written
         assert self._templar.template(table)['d2']['name'] == 'a'
         assert self._templar.evaluate_expression(trust_as_template('fabric.devices.d3.name | length')) == 1

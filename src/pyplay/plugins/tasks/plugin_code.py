@@ -54,9 +54,9 @@ class PluginCode:
 
     def fresh(self, importer: Importer | None = None) -> LoadedPlugin:
         """Execute the plugin in a new module, so that it shares no state with earlier calls. Raises PlaybookError."""
-        file = self.file
+        file, code = self.file, self.compiled()
         with report_load_errors(file):
-            module = self._run(self.compiled(), importer)
+            module = self._run(code, importer)
             if self.definitions is None:
                 self.definitions = self.plugin_env.options(file.kind, file.name, module, file.path)
             return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.plugin_env)
