@@ -159,6 +159,7 @@ def test_rules_that_would_have_no_effect_are_reported(pyplay: Any) -> None:
         ("pyplay_lifecyle", "pyplay_lifecycle"),
         ("pyply_lifecycle", "pyplay_lifecycle"),
         ("pyplay_depend_on", "pyplay_depends_on"),
+        ("lifecycle", "pyplay_lifecycle"),
         ("pyplay_lifecycle", ""),
         ("play_lifecycle", ""),
         ("deploy_lifecycle", ""),

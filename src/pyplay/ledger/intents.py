@@ -46,6 +46,7 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
         needs=resource.needs,
         claims=(report.claim,),
         secret=resource.secret,
+        tainted=report.tainted,
         run=run,
     )
     kept = store_undo_data(ledger.codec, resource.kept, resource.secret, transaction)

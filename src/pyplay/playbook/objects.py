@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 LIFECYCLE_VARIABLE = "pyplay_lifecycle"
 _DEPENDS_ON = "pyplay_depends_on"
+OWN_VARIABLES = (LIFECYCLE_VARIABLE, _DEPENDS_ON)
 _OWN_KEYWORDS = frozenset({"depends_on", "id", "lifecycle", "moved"})  # each is also a variable, `pyplay_NAME`
 _NESTED_TYPES = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
 _SCALAR_TYPES = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
@@ -78,11 +79,18 @@ def _read_own_variables(workspace: Workspace, values: dict[str, Any], kind: str)
             _add_depends_on(workspace, values, kind)
         elif name == LIFECYCLE_VARIABLE:
             add_lifecycle(workspace, values, kind)
-        # The prefix spares the names of Ansible playbooks, such as `play_lifecycle`.
-        elif name.lower().startswith("py") and (hint := did_you_mean(name, (LIFECYCLE_VARIABLE, _DEPENDS_ON))):
+        elif hint := _hint_if_mistyped(name, variables[name]):
             origin = variables.key_origins.get(name) if isinstance(variables, SourceMap) else None
             message = f"'{name}' is an ordinary variable, and sets no rules"
             workspace.warn("mistyped-variable", message, origin, hint=hint, length=len(name))
+
+
+def _hint_if_mistyped(name: str, value: Any) -> str:
+    """Return a hint if this variable seems to be meant as one of pyplay's, and otherwise ""."""
+    if name == "lifecycle" and isinstance(value, dict) and "prevent_destroy" in value:
+        return f"did you mean '{LIFECYCLE_VARIABLE}'?"
+    # The prefix spares the names of Ansible playbooks, such as `play_lifecycle`.
+    return did_you_mean(name, OWN_VARIABLES) if name.lower().startswith("py") else ""
 
 
 def add_lifecycle(workspace: Workspace, values: dict[str, Any], kind: str) -> None:
@@ -135,6 +143,8 @@ def report_unknown_keyword(
     row = keywords.KEYWORDS.get(text)
     if not isinstance(key, str):
         message, hint = f"{describe(key)} is not a keyword", "keys must be strings; quote this one if it is intended"
+    elif text in OWN_VARIABLES:
+        message, hint = f"'{text}' is a variable, not a keyword", "put it under `vars:`"
     elif row is not None and text not in table:
         places = " and ".join(f"{place}s" for place in KINDS if place in row.on)
         message, hint = f"a {kind} does not take '{text}'", f"it is allowed on {places}"

@@ -13,7 +13,7 @@ from pyplay.playbook.action_table import DATA
 from pyplay.playbook.arguments import RAW, VARIABLE, ActionUse, check_meta, check_names, check_options, read_action
 from pyplay.playbook.imports import StaticImports
 from pyplay.playbook.model import Block, Task, TaskKind
-from pyplay.playbook.objects import as_items, check_keys, read_keywords, report_unknown_keyword
+from pyplay.playbook.objects import OWN_VARIABLES, as_items, check_keys, read_keywords, report_unknown_keyword
 from pyplay.playbook.workspace import is_template
 from pyplay.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
@@ -147,7 +147,11 @@ class TaskParser:
             for key in keys
             if key not in table and not (isinstance(key, str) and key.startswith(keywords.LOOP_PREFIX))
         ]
-        names = [key for key in candidates if isinstance(key, str) and key not in keywords.KEYWORDS]
+        names = [
+            key
+            for key in candidates
+            if isinstance(key, str) and key not in keywords.KEYWORDS and key not in OWN_VARIABLES
+        ]
         if not names and not long_forms:  # `gather_facts` is both a play keyword and a module
             names = [key for key in candidates if isinstance(key, str) and builtin.is_builtin(key)]
         if len(names) + len(long_forms) > 1:

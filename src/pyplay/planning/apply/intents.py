@@ -70,7 +70,9 @@ class IntentWriter:
             # Tie the intents to the machine that answered the plan, since a host's name may come to mean another.
             binding = ledger_view.planned_binding(step.scope or host)
             bound = tuple(replace(each, binding=binding) for each in calls)
-            return _announce(ledger_view, host, replace(step, address=self._item.task.address, key=key, calls=bound))
+            return _announce(
+                ledger_view, self._recorder, replace(step, address=self._item.task.address, key=key, calls=bound)
+            )
 
         if is_ahead() and _only_writes_content(planned):
             # Leave the write to look-ahead, which does it before it sends the call.
@@ -106,7 +108,7 @@ class IntentWriter:
         recorder = self._recorder
         if probe := await _probe(self._item.context, call):
             recorder.note_machine(probe, call.remote.destination.connection)
-            await _announce(ledger_view, str.__str__(self._item.host), recorder.predicted_step(call, probe))
+            await _announce(ledger_view, recorder, recorder.predicted_step(call, probe))
 
 
 def _only_writes_content(planned: Call) -> bool:
@@ -144,11 +146,12 @@ async def _probe(context: TaskContext, call: RemoteCall) -> Finding | None:
     return finding if any(resource.changes for resource in finding.resources) else None
 
 
-def _announce(ledger_view: LedgerView, host: str, step: Step) -> Awaitable[None]:
+def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Awaitable[None]:
     """Write the intents of `step`, a task's predicted changes, unless its machine may be an impostor.
 
     Raises LedgerError.
     """
+    host, step = str.__str__(recorder.item.host), replace(step, tainted=recorder.taints_if_unfinished)
     ledger, machine = ledger_view.ledger, step.scope or host
     # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
     for identity in ledger_view.machines.unreported.get(machine, ()):

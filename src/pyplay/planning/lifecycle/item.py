@@ -122,9 +122,11 @@ class ItemRules:
                 await self._after_success(result)
             # The item failed (through failed_when, for example) before its postconditions and actions could run.
             elif result.get("failed") and self._item.task.lifecycle:
-                self._recorder.tainted = self._has_created()
+                self._recorder.tainted = self._is_left_unfit()
         except StopError as stop:
             return {**stop.result, "changed": bool(result.get("changed"))}
+        except AuthorError as error:
+            return {**author_failure(error), "changed": bool(result.get("changed"))}
         self._item.outcome.notify += tuple(self._actions.notified)
         return result
 
@@ -151,10 +153,18 @@ class ItemRules:
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
-            self._recorder.tainted = self._has_created()  # this stays if the check raises
+            self._recorder.tainted = self._is_left_unfit()  # this stays if the check raises
             await self._check("postcondition", self_vars)
-            self._recorder.tainted = False
+        self._recorder.tainted = self._recorder.taints_if_unfinished  # likewise
         await self._actions.run("after", self_vars)
+        self._recorder.tainted = False
+
+    def _is_left_unfit(self) -> bool:
+        """Whether the item's resources must be tainted if it ends before its actions."""
+        recorder = self._recorder
+        return self._has_created() or (
+            recorder.taints_if_unfinished and any(each.changes for each in recorder.resources)
+        )
 
     def _has_created(self) -> bool:
         """Whether the item has created a resource that it names, and not just a parent directory, for example."""
@@ -234,6 +244,7 @@ class ItemRules:
         # An item may make several calls. Only the first one that causes an event runs the actions.
         if not self._actions.events and (events := self._events_of(finding, entries)):
             self._actions.events = events
+            self._recorder.taints_if_unfinished = self._actions.may_taint()
             await self._actions.run("before", {})
         return await proceed(call)
 

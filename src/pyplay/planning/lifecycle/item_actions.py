@@ -7,10 +7,12 @@ notified or recorded for the plan, and fails if the action does.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.contract import outcome
 from pyplay.contract.messages import ItemResult, TaskResult
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.planning.lifecycle import triggers
 from pyplay.planning.record.attachments import steps_of
 from pyplay.startup.dataclass import replace
@@ -68,6 +70,19 @@ class ItemActions:
                 if (action_result.failed or action_result.unreachable) and not action_result.ignored:
                     self._action_failed(trigger, action_result, action.label)
 
+    def may_taint(self) -> bool:
+        """Whether the item's events trigger actions with `on_failure: taint`."""
+        templar = self._item.templar()
+        happening = {f"after_{event}": happens for event, happens in self.events.items()}
+        for trigger in self._triggers:
+            with suppress(AuthorError):  # `on_failure` may read what an action registers
+                if (
+                    triggers.on_failure(templar, trigger) == "taint"
+                    and triggers.fires(templar, trigger, happening) is True
+                ):
+                    return True
+        return False
+
     def _take_action(self, result: TaskResult, moment: str, name: str) -> None:
         """Merge the steps, variables and notifications of a finished action into the item, and report the action."""
         item, state = self._item, self._item.loop_state
@@ -95,6 +110,6 @@ class ItemActions:
             raise StopError(result.result["results"][-1] if result.looped else dict(result.result))
         consequence = triggers.on_failure(self._item.templar(), trigger)
         if consequence != "continue":
-            self._recorder.tainted = consequence == "taint"  # the next apply then replaces the resource
+            self._recorder.tainted |= consequence == "taint"  # the next apply then replaces the resource
             detail = "" if result.private else f": {result.result.get('msg')}"
             raise StopError(outcome.failure(f"The action '{name}' failed{detail}"))

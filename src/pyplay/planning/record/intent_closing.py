@@ -84,7 +84,7 @@ class IntentCloser:
     def _is_obsolete(self, intent: ChangeRecord, step: Step | None) -> bool:
         """Whether an intent of this run is closed even without an answer to its own call."""
         entry = intent.entry
-        # The marks that an earlier `close` has set; see `_still_open`.
+        # The marks that an earlier `close` has set; see `_still_open`. A lifecycle rule may set the second too.
         awaits_job, was_cut_off = entry.pending, entry.tainted
         if entry.key in self.finished_jobs and (awaits_job or step):
             return True  # `async_status` has reported the job's change

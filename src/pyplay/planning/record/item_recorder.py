@@ -114,6 +114,7 @@ class ItemRecorder:
         self.detached = False
         self.only_shown = False
         self.tainted = False  # whether the next apply must replace the item's resources, after a failure
+        self.taints_if_unfinished = False  # whether they are of no use until its `after_*` actions have run
         self._cut_off = False  # the last call got no answer, so it may or may not have changed the host
         self.rules: dict[str, Any] = {}
         self.replacement: Replacement | None = None

@@ -51,9 +51,15 @@ class PendingNotifications(PendingHandlers):
     """
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Keep the handlers of a network device's call that got no answer. No later check shows if it made a change."""
+        """Keep the handlers of a failed task whose change the next apply would not see.
+
+        That is a network device's call which got no answer, or a change after which a lifecycle rule has failed.
+        """
         is_on_device = result.uncommitted is not None
-        if is_on_device and result.in_doubt:
+        has_broken_rule = (
+            task.lifecycle and result.notify and (result.failed or result.unreachable) and not result.ignored
+        )
+        if (is_on_device and result.in_doubt) or has_broken_rule:
             names = (name for step in steps_of(result) for name in step.notify)
             self.add_keys(result.host, notifications(names, task.address), task.address)
         super().result_received(iterator, task, result)
