@@ -6,6 +6,7 @@ Importing this module imports the worker code, so the controller does not import
 from __future__ import annotations
 
 import functools
+import importlib
 import os
 import pickle
 from contextlib import contextmanager
@@ -16,7 +17,6 @@ from pyplay.actions.registry import find_action
 from pyplay.executor.forecast import actions_of, will_connect, will_talk
 from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
-from pyplay.executor.preload import import_all
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import fork_on_demand
@@ -85,7 +85,8 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     if inputs.has_action_plugins or setup.plugins.has_directories:
         setup.plugins.plugin_env()
     if inputs.has_action_plugins:
-        import_all(*ACTION_PLUGIN_MODULES)
+        for name in ACTION_PLUGIN_MODULES:
+            importlib.import_module(name)
     setup.fork_server = fork_server_for(lambda: setup)
     return partial(run_worker, setup=setup)
 
@@ -104,10 +105,11 @@ def fork_server_for(setup: Callable[[], WorkerSetup]) -> socket.socket:
 def load_for_hosts(*, contacts_host: bool, connects: bool) -> None:
     """Import the code for sending modules to hosts if `contacts_host`, and the SSH client if `connects`."""
     if contacts_host:
-        import_all(*HOST_ACCESS_MODULES)
+        for name in HOST_ACCESS_MODULES:
+            importlib.import_module(name)
     if connects:
         with _without_compilers():
-            import_all("pyplay.connection.ssh.transport")
+            importlib.import_module("pyplay.connection.ssh.transport")
 
 
 @contextmanager
