@@ -22,7 +22,6 @@ SHARED = (
     "datetime",
     "json",
     "pathlib",
-    "yaml",
     "pyplay.inventory.model",
     "pyplay.playbook.workspace",
     "pyplay.shipping.search",
