@@ -15,7 +15,8 @@ def console(pyplay, *lines):
 
 
 def test_connections_and_variables_last_and_failures_do_not(pyplay):
-    pyplay.write({"python": f'#!/bin/sh\necho start >>{pyplay.root}/starts\nexec "{sys.executable}" "$@"\n'})
+    count_runner = f'case "$*" in *PYPLAY-*) echo start >>{pyplay.root}/starts;; esac'  # a login check has no marker
+    pyplay.write({"python": f'#!/bin/sh\n{count_runner}\nexec "{sys.executable}" "$@"\n'})
     pyplay.write({"host_vars/one.yml": f"ansible_python_interpreter: {pyplay.root}/python"})
     done = console(
         pyplay,
