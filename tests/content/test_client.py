@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import hashlib
 import json
 from email.utils import formatdate
@@ -298,6 +299,7 @@ def test_a_file_that_changed_meanwhile_is_fetched_again(site: TlsSite, tmp_path:
     site.answers["/a.zip"] = site.answers["/b.zip"] = Answer(CONTENT, headers={"ETag": tag})
     if changed == "notes":
         (tmp_path / "a.resume").write_text("[" * 100_000)
+        gc.collect()  # a finalizer of earlier garbage would fail if it ran at the bottom of that recursion
     if changed == "beyond":
         site.answers["/a.zip"] = [Answer(b"", 416), Answer(CONTENT, headers={"ETag": tag})]
     name = "b.zip" if changed == "url" else "a.zip"
