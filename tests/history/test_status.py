@@ -439,14 +439,18 @@ def test_an_incomplete_row_tells_its_failure_as_past(state, status) -> None:
 
 @pytest.mark.usefixtures("has_run")
 @pytest.mark.parametrize("form", ["table", "json", "html", "names", "prometheus"])
-def test_files_with_failure_text_are_private_and_no_file_is_widened(pyplay, status, form) -> None:
+@pytest.mark.equipped
+def test_a_file_keeps_its_readers_and_a_new_one_follows_the_umask(pyplay, status, form) -> None:
     usual, new, old = (pyplay.root / name for name in ("usual", "new", "old"))
+    group = 33 if os.geteuid() == 0 else max([os.getegid(), *os.getgroups()])
     usual.touch()
-    old.touch(0o600)
+    old.touch()
+    old.chmod(0o640)
+    os.chown(old, -1, group)
     for path in new, old:
         status("-i", "hosts", "--format", form, "-o", str(path))
-    assert old.stat().st_mode & 0o777 == 0o600
-    assert new.stat().st_mode == (usual if form in ("names", "prometheus") else old).stat().st_mode
+    assert (old.stat().st_mode & 0o777, old.stat().st_gid) == (0o640, group)
+    assert new.stat().st_mode == usual.stat().st_mode
 
 
 @pytest.mark.long

@@ -162,7 +162,7 @@ def report(*, run: str, out: str, diffs: bool) -> None:
     from pyplay.history.page import report_page  # noqa: PLC0415  # only this command needs it
 
     details = _details(run, diffs=diffs)
-    write_out(out, report_page(details), is_private=True)
+    write_out(out, report_page(details), is_private=True)  # it holds output that the history keeps encrypted
     if out != "-":
         sys.stderr.write(f"Wrote the report of run {details['id']} to {out}.\n")
 

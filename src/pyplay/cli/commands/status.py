@@ -69,7 +69,7 @@ def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retir
         return 0
     status = status_of(project, wanted)
     text = _text(status, "json" if as_json else form, is_coloured=out == "-")
-    write_out(out, text, is_private=form not in ("names", "prometheus"))
+    write_out(out, text)
     if not status["complete"]:
         return 1
     return 2 if exit_code and status["has_problems"] else 0

@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-import os
 import sys
-from contextlib import suppress
-from pathlib import Path
 
 import click
 
@@ -29,23 +26,12 @@ def painted(words: str, colour: str) -> str:
     return paint(words, PALETTE[colour]) if should_colour(sys.stdout) else words
 
 
-def write_out(out: str, text: str, *, is_private: bool) -> None:
-    """Replace the file `out` all at once, or write to standard output if it is `-`. Raises AuthorError.
-
-    A text `is_private` if it holds output that the history keeps encrypted. Only the user can read its file.
-    Any other file keeps its permissions.
-    """
+def write_out(out: str, text: str, *, is_private: bool = False) -> None:
+    """Replace the file `out` all at once, or write to standard output if it is `-`. Raises AuthorError."""
     if out == "-":
         sys.stdout.write(text)
         return
-    umask = os.umask(0o077)
-    if not is_private:
-        os.umask(umask)
-        with suppress(OSError):
-            os.umask(~Path(out).stat().st_mode & 0o777)
     try:
-        write_atomically(out, [text])
+        write_atomically(out, [text], is_private=is_private)
     except OSError as error:
         raise AuthorError.of("report", f"cannot write {out}: {error.strerror}", help="name another file") from error
-    finally:
-        os.umask(umask)
